@@ -57,8 +57,6 @@ struct image {
 };
 
 bool image_chooses_partitions(const struct image *i);
-/* Also true for --broker and for --topic=NAME/3, which make partitions of the rows of topics. */
-bool image_asks_for_partitions(const struct image *i);
 bool image_chooses_entities(const struct image *i);
 
 static inline bool image_arranges_table(const struct image *i)

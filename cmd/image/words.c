@@ -27,7 +27,8 @@ bool image_chooses_partitions(const struct image *i)
 	       i->not_preferred;
 }
 
-bool image_asks_for_partitions(const struct image *i)
+/* Also true for --broker and for --topic=NAME/3, which make partitions of the rows of topics. */
+static bool image_asks_for_partitions(const struct image *i)
 {
 	const struct kmeta_filter *filter = i->common.filter;
 

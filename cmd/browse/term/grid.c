@@ -91,7 +91,11 @@ int grid_text_width(struct kmeta_bytes text)
 
 /* ---- putting text ---- */
 
-bool grid_take_color(struct kmeta_bytes *text, unsigned base, unsigned *style)
+/*
+ * Removes a colour sequence from the beginning of a text, and applies it to the style. Returns
+ * false if there is none.
+ */
+static bool grid_take_color(struct kmeta_bytes *text, unsigned base, unsigned *style)
 {
 	size_t i = 2;
 	unsigned code = 0;

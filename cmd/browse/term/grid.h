@@ -70,12 +70,6 @@ void grid_put(struct grid *g, struct area area, int row, int shift, struct kmeta
 void grid_put_part(struct grid *g, struct area area, int row, int shift, struct kmeta_bytes text,
                    unsigned style, unsigned *now);
 
-/*
- * Removes a colour sequence from the beginning of a text, and applies it to the style. Returns
- * false if there is none.
- */
-bool grid_take_color(struct kmeta_bytes *text, unsigned base, unsigned *style);
-
 __attribute__((format(printf, 5, 6))) void grid_format(struct grid *g, struct area area, int row,
                                                        unsigned style, const char *format, ...);
 

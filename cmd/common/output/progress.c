@@ -36,7 +36,7 @@ static void progress_draw(struct progress *p, int64_t done, int64_t total, int64
 	p->visible = true;
 }
 
-void progress_show(struct progress *p, int64_t done, int64_t total)
+static void progress_show(struct progress *p, int64_t done, int64_t total)
 {
 	int64_t now;
 

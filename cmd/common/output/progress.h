@@ -21,9 +21,6 @@ void progress_begin(struct progress *p, bool wanted, const bool *held);
 /* Fast enough to call for each batch. */
 void progress_step(struct progress *p, const struct kmeta_source *source);
 
-/* Does the same with the caller's own numbers. */
-void progress_show(struct progress *p, int64_t done, int64_t total);
-
 /* Removes the line before other output. */
 void progress_hide(struct progress *p);
 
