@@ -163,7 +163,7 @@ int common_main(struct common *c, int argc, char **argv)
 	restart_release(c);
 	common_release_operands(c);
 	free(c->typed);
-	free(c->parsed);
+	free(c->parsed.at);
 	if (c->pool)
 		pool_release(c->pool);
 	free(c->pool);

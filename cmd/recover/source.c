@@ -71,10 +71,9 @@ static bool is_option_repeated(const struct command_option *option)
 
 static void put_other_arguments(struct kmeta_buffer *out, const struct common *c)
 {
-	const struct parsed_word *end = c->parsed + c->parsed_count;
 	bool has_dash = false;
 
-	for (const struct parsed_word *at = c->parsed; at < end; at++) {
+	FOR_EACH_IN (const struct option_value, at, &c->parsed) {
 		has_dash |= !at->option && *at->value == '-';
 		if (!at->option || !is_option_repeated(at->option))
 			continue;
@@ -83,7 +82,7 @@ static void put_other_arguments(struct kmeta_buffer *out, const struct common *c
 			quote_after(out, "=", bytes_of(at->value));
 	}
 	buffer_text(out, has_dash ? " --" : "");
-	for (const struct parsed_word *at = c->parsed; at < end; at++)
+	FOR_EACH_IN (const struct option_value, at, &c->parsed)
 		if (!at->option)
 			quote_after(out, " ", bytes_of(at->value));
 }

@@ -379,21 +379,13 @@ static void offer_name(const struct common *c, struct parse *p, const char *word
 	refuse_name(c, p, word);
 }
 
-static void keep_parsed_word(struct common *c, const struct command_option *option,
-                             const char *value)
-{
-	c->parsed = common_allocated(c, array_room(c->parsed, &c->parsed_capacity,
-	                                           c->parsed_count + 1, sizeof(*c->parsed)));
-	c->parsed[c->parsed_count++] = (struct parsed_word){ option, value };
-}
-
 static void insert_operand(struct common *c, size_t at, char *word)
 {
 	if (!*word)
 		common_usage(c, "an argument is empty; check for an unset shell variable");
 	memmove(c->typed + at + 1, c->typed + at, (c->typed_count++ - at) * sizeof(*c->typed));
 	c->typed[at] = word;
-	keep_parsed_word(c, NULL, word);
+	append_value(c, &c->parsed, NULL, word);
 }
 
 /* A word may be a list of addresses. */
@@ -439,7 +431,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 {
 	const struct command_option *option = p->options[number];
 
-	keep_parsed_word(c, option, p->alias_value ? p->alias_value : value);
+	append_value(c, &c->parsed, option, p->alias_value ? p->alias_value : value);
 	p->given[number] = true;
 	if (option->target == OPTION_ADDRESS && value[0] == '-' &&
 	    (value[1] == '-' || isalpha((uint8_t)value[1])))
