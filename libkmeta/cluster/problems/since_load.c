@@ -10,7 +10,7 @@
 #include "core/log/spool.h"
 
 /* A folder of copied segments does not show whether the node has snapshots. */
-static bool is_of_node(const struct logdir *dir)
+static bool is_folder_of_node(const struct logdir *dir)
 {
 	return dir->checkpoints.count || logdir_is_of_metadata(dir->path, ".") ||
 	       bytes_are(path_last_component(dir->path), METADATA_DIRECTORY);
@@ -26,7 +26,7 @@ bool state_is_as_node_loads(const struct kmeta_image *image, const char *path)
 	if (!path_is_directory(path) || spool_text_facts(path).files ||
 	    logdir_open(&dir, path, false, &ignored) != KMETA_OK)
 		return false;
-	is = is_of_node(&dir);
+	is = is_folder_of_node(&dir);
 	FOR_EACH_IN (const struct logdir_file, snapshot, &dir.checkpoints)
 		is &= snapshot->offset <= base || snapshot->offset > image->moment.end_offset;
 	logdir_release(&dir);
