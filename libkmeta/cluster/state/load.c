@@ -9,18 +9,6 @@
 #include "core/log/spool.h"
 #include "core/select/window.h"
 
-static bool has_no_topic(void *, const uint8_t *, struct kmeta_bytes)
-{
-	return false;
-}
-
-static bool has_no_number(void *, int32_t)
-{
-	return false;
-}
-
-const struct changes_filter no_partitions = { .topic = has_no_topic, .number = has_no_number };
-
 enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
                                struct kmeta_point point, const struct kmeta_load_options *options,
                                struct kmeta_finding *why)

@@ -14,6 +14,18 @@
  */
 enum { FIRST_UNSURE_LEVEL = 8, LAST_UNSURE_LEVEL = 21 };
 
+static bool has_no_topic(void *, const uint8_t *, struct kmeta_bytes)
+{
+	return false;
+}
+
+static bool has_no_number(void *, int32_t)
+{
+	return false;
+}
+
+const struct changes_filter no_partitions = { .topic = has_no_topic, .number = has_no_number };
+
 static bool load_report_violation(void *context, const struct kmeta_finding *finding)
 {
 	struct loader *l = context;
