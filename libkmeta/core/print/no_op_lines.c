@@ -7,58 +7,84 @@
 
 #include "core/base/buffer.h"
 
-/* A copy of a constant size is faster. JSON keeps all but five digits of the time, and text the minute. */
-enum { LINE_ROOM = 128, THOUSAND = 1000, JSON_PERIOD = 100000, TEXT_PERIOD = 60000 };
+/* A copy of a constant size is faster. A number keeps all but five digits, and a readable time the minute. */
+enum { LINE_ROOM = 128, LONG_LINE_ROOM = 176, THOUSAND = 1000 };
+enum { NUMBER_PERIOD = 100000, TEXT_PERIOD = 60000 };
 
-/* Where the digits that change are in a line. */
-struct changing_digits {
-	size_t offset, seconds, milliseconds;
-	int64_t period;
+/* Where the digits of a time that change are in a line, and the times in which no others do. */
+struct time_digits {
+	size_t seconds, milliseconds;
+	int64_t base, end;
 };
 
-static struct changing_digits find_changing_digits(const char *line)
+static struct time_digits find_time_digits(const char *line, size_t from, bool is_number,
+                                           int64_t time)
 {
-	static const char digits[] = "0123456789";
-	const bool is_json = *line == '{';
-	const size_t offset = strcspn(line, digits),
-		     offset_end = offset + strspn(line + offset, digits);
-	const size_t mark = offset_end + 1 + strcspn(line + offset_end + 1, is_json ? "," : ".");
+	const size_t mark = from + strcspn(line + from, is_number ? "," : ".");
+	const int64_t period = is_number ? NUMBER_PERIOD : TEXT_PERIOD, base = time - time % period;
 
-	return is_json ? (struct changing_digits){ offset_end - 3, mark - 5, mark - 3, JSON_PERIOD }
-	               : (struct changing_digits){ offset_end - 3, mark - 2, mark + 1,
-		                                   TEXT_PERIOD };
+	return (struct time_digits){ mark - (is_number ? 5 : 2), is_number ? mark - 3 : mark + 1,
+		                     base, base + period };
 }
 
-static inline void copy_with_digits(char *to, const char *line, const struct changing_digits *at,
-                                    size_t offset, size_t time)
+static inline void put_time_digits(char *to, struct time_digits at, int64_t time)
 {
-	memcpy(to, line, LINE_ROOM);
-	memcpy(to + at->offset, digit_triples + 3 * offset, 3);
-	memcpy(to + at->seconds, digit_pairs + 2 * (time / THOUSAND), 2);
-	memcpy(to + at->milliseconds, digit_triples + 3 * (time % THOUSAND), 3);
+	const size_t rest = (size_t)(time - at.base);
+
+	memcpy(to + at.seconds, digit_pairs + 2 * (rest / THOUSAND), 2);
+	memcpy(to + at.milliseconds, digit_triples + 3 * (rest % THOUSAND), 3);
+}
+
+/* JSON with names has the time twice, and is the only line that needs the longer room. */
+struct no_op_line {
+	char text[LONG_LINE_ROOM];
+	size_t offset;
+	struct time_digits time, readable;
+	bool has_readable;
+};
+
+static inline void copy_with_digits(char *to, const struct no_op_line *line, size_t offset,
+                                    int64_t time)
+{
+	memcpy(to, line->text, LINE_ROOM);
+	if (line->has_readable) {
+		memcpy(to + LINE_ROOM, line->text + LINE_ROOM, LONG_LINE_ROOM - LINE_ROOM);
+		put_time_digits(to, line->readable, time);
+	}
+	memcpy(to + line->offset, digit_triples + 3 * offset, 3);
+	put_time_digits(to, line->time, time);
 }
 
 size_t no_op_lines_repeat(struct kmeta_buffer *out, size_t start, const struct kmeta_batch *batch,
                           const struct no_op *run, size_t count)
 {
+	static const char digits[] = "0123456789";
 	const size_t size = out->size - start, offset = (size_t)(batch->base_offset % THOUSAND);
 	const size_t most = count < THOUSAND - 1 - offset ? count : THOUSAND - 1 - offset;
-	char line[LINE_ROOM] = "", *to = buffer_room(out, most * size + LINE_ROOM);
-	struct changing_digits at;
-	int64_t base;
-	size_t done = 0;
+	const int64_t time = batch->max_timestamp;
+	char *to = buffer_room(out, most * size + LONG_LINE_ROOM);
+	struct no_op_line line = { 0 };
+	size_t done = 0, offset_end;
+	int64_t end;
 
-	if (!to || out->failed || size >= LINE_ROOM)
+	if (!to || out->failed || size >= LONG_LINE_ROOM || time < 0 || time > INT64_MAX / 2)
 		return 0;
-	memcpy(line, out->at + start, size);
-	at = find_changing_digits(line);
-	base = batch->max_timestamp - batch->max_timestamp % at.period;
+	memcpy(line.text, out->at + start, size);
+	offset_end = strcspn(line.text, digits);
+	offset_end += strspn(line.text + offset_end, digits);
+	line.offset = offset_end - 3;
+	line.time = find_time_digits(line.text, offset_end + 1, *line.text == '{', time);
+	line.has_readable = *line.text == '{' && strchr(line.text, '.');
+	line.readable = line.has_readable ? find_time_digits(line.text, 0, false, time) : line.time;
+	if (size >= LINE_ROOM && !line.has_readable)
+		return 0;
 	/* This rules out short numbers, unknown times, and zones that are off by seconds. */
-	copy_with_digits(to, line, &at, offset, (size_t)(batch->max_timestamp - base));
-	if (memcmp(to, line, size) != 0)
+	copy_with_digits(to, &line, offset, time);
+	if (memcmp(to, line.text, size) != 0)
 		return 0;
-	for (; done < most && run[done].time - base < at.period; done++, to += size)
-		copy_with_digits(to, line, &at, offset + done + 1, (size_t)(run[done].time - base));
+	end = MIN(line.time.end, line.readable.end);
+	for (; done < most && run[done].time < end; done++, to += size)
+		copy_with_digits(to, &line, offset + done + 1, run[done].time);
 	buffer_wrote(out, to);
 	return done;
 }
