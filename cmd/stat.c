@@ -10,7 +10,6 @@
 #include "core/log/source.h"
 #include "core/print/json_writer.h"
 #include "core/select/filter.h"
-#include "core/select/given_names.h"
 
 enum stat_format { STAT_TEXT, STAT_JSON };
 
@@ -228,28 +227,25 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
                                       struct kmeta_finding *why)
 {
 	struct kmeta_dialect dialect;
-	const struct names names = { .topics = kmeta_topics_new(),
-		                     .dialect = &dialect,
-		                     .limit = INT64_MAX,
-		                     .progress = common_progress,
-		                     .context = c };
+	struct names names = { .address = in->path,
+		               .topics = kmeta_topics_new(),
+		               .dialect = &dialect,
+		               .given = c->given };
 	enum kmeta_status status;
 
-	if (!names.topics ||
+	if (!names.topics || !kmeta_dialect_init(&dialect, c->dialect) ||
 	    !filter_follow_brokers(c->filter, in->path, c->dialect,
 	                           (struct kmeta_range){ c->filter->since.first, INT64_MAX })) {
 		kmeta_topics_free(names.topics);
 		return finding_memory(why);
 	}
-	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
-	    input_start(in)->offset > 0)
-		given_names_learn(c->given, &names, in->path, input_start(in)->offset);
-	common_say_denied_names(c, names.topics, in->path);
-	status = stat_chosen(
-		stats, in->path, options,
-		(struct stat_choice){ c->filter, names.topics, in->origin == ORIGIN_PIPE }, why);
+	status = stat_chosen(stats, in->path, options,
+	                     (struct stat_choice){ c->filter, &names, in->origin == ORIGIN_PIPE },
+	                     why);
+	common_say_denied_names(c, &names);
 	if (status == KMETA_OK && !(*stats)->records)
 		absent_nothing(c, "no record matches");
+	names_close(&names);
 	kmeta_topics_free(names.topics);
 	return status;
 }

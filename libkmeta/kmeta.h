@@ -11,6 +11,7 @@
  * - kmeta/net.h: the log of a live quorum, and its checkpoints
  * - kmeta/select.h: addresses, times and filters
  * - kmeta/print.h: records, values and entities as text and JSON
+ * - kmeta/read.h: a log as decoded records, with the names of their topics
  * - kmeta/state.h: the cluster's state at any point of a log: load, search and write it
  * - kmeta/changes.h: differences between states, and the history of entities
  * - kmeta/problems.h: what is wrong with a state
@@ -66,6 +67,7 @@
 #include <kmeta/net.h>
 #include <kmeta/select.h>
 #include <kmeta/print.h>
+#include <kmeta/read.h>
 #include <kmeta/state.h>
 #include <kmeta/changes.h>
 #include <kmeta/problems.h>

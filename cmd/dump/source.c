@@ -9,8 +9,6 @@
 #include "core/record/batch.h"
 #include "core/select/address.h"
 #include "core/select/filter.h"
-#include "core/select/given_names.h"
-#include "core/select/topics.h"
 #include "dump.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
@@ -71,37 +69,30 @@ static bool needs_all_names(const struct dump *d)
 	       kmeta_filter_needs_line(d->common.filter) || d->common.flags & KMETA_SHOW_NAMES;
 }
 
-/*
- * Learns names of topics: all of them if they are needed, otherwise only as many as can be read
- * quickly.
- */
-static void dump_learn_names(struct dump *d, int64_t first_offset)
-{
-	const struct names names = { .topics = d->in.topics,
-		                     .dialect = &d->in.dialect,
-		                     .backwards = d->in.is_backwards,
-		                     .limit = needs_all_names(d) ? INT64_MAX : LEARN_FOR_SHOW,
-		                     .progress = d->common.progress.wanted ? common_progress : NULL,
-		                     .context = &d->common };
-
-	/* The search for the tail prints nothing, so only a filter can need names. */
-	if (!d->in.topics || (d->in.is_counting && !d->matcher))
-		return;
-	given_names_learn(d->common.given, &names, d->common.address, first_offset);
-	common_say_denied_names(&d->common, d->in.topics, d->common.address);
-	d->common.trouble |= *d->common.denial && d->common.flags & KMETA_SHOW_NAMES;
-	dump_settle_names(d);
-}
-
 static bool needs_topics(const struct dump *d)
 {
 	return d->options->format == DUMP_TEXT || needs_all_names(d);
 }
 
+/* Where names are only shown, it learns as many as can be read quickly. */
 static void renew_names(struct dump *d)
 {
+	const struct kmeta_filter *filter = d->common.filter;
+
+	names_close(&d->in.names);
 	kmeta_topics_free(d->in.topics);
 	d->in.topics = needs_topics(d) ? kmeta_topics_new() : NULL;
+	d->in.names =
+		(struct names){ .address = d->common.address,
+		                .topics = d->in.topics,
+		                .dialect = &d->in.dialect,
+		                .given = d->common.given,
+		                .salvage = d->options->salvage,
+		                .skips = (filter->times.count || filter->epochs.count) &&
+		                         d->in.input->origin != ORIGIN_PIPE,
+		                .limit = needs_all_names(d) ? 0 : LEARN_FOR_SHOW,
+		                .progress = d->common.progress.wanted ? common_progress : NULL,
+		                .context = &d->common };
 	if (d->in.topics && d->matcher)
 		kmeta_matcher_mark(d->matcher, d->in.topics);
 }
@@ -144,36 +135,20 @@ static void learn_names_again(struct dump *d)
 	d->in.has_begun = false;
 }
 
-static void learn_names_once(struct dump *d, const struct kmeta_batch *batch)
-{
-	if (!d->in.has_begun)
-		dump_learn_names(d, d->in.is_backwards ? offset_after(batch->last_offset)
-		                                       : batch->base_offset);
-	d->in.has_begun = true;
-}
-
-/* A corrupt batch outside of the range is not reported, but may have named a topic. */
-static void doubt_names_after_loss(struct dump *d, const struct kmeta_batch *batch)
-{
-	if (d->in.input->origin == ORIGIN_PIPE && d->in.topics && d->in.next_offset >= 0 &&
-	    batch->base_offset > d->in.next_offset && crew_catch_up(d))
-		topics_doubt(d->in.topics, INT64_MAX);
-}
-
 /* A pipe can be read only once, so its names and replicas are learned from the batches that the reader skips. */
 static void learn_from_skipped(void *context, const struct kmeta_batch *batch)
 {
 	struct dump *d = context;
-	const struct names names = { .topics = d->in.topics, .dialect = &d->in.dialect };
 
 	if (!crew_catch_up(d))
 		return;
-	learn_names_once(d, batch);
-	doubt_names_after_loss(d, batch);
+	dump_enter_names(d, batch);
+	if (!batch->valid)
+		return;
+	d->in.has_begun = true;
 	d->in.next_offset = offset_after(batch->last_offset);
-	d->common.out.buffer.failed |=
-		!filter_learn(d->common.filter, batch) ||
-		(d->in.topics && !names_learn_batch(&names, batch, &d->fields));
+	d->common.out.buffer.failed |= !filter_learn(d->common.filter, batch) ||
+	                               (d->in.topics && !names_learn_batch(&d->in.names, batch));
 	dump_settle_names(d);
 }
 
@@ -217,8 +192,10 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
 		dump_hint(d);
 		return d->options->follow;
 	}
-	if (batch->size)
+	if (batch->size) {
+		dump_enter_names(d, batch);
 		dump_batch(d, &printed);
+	}
 	return true;
 }
 
@@ -260,6 +237,8 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	while (status == KMETA_END && output_has_reader(&d->common.out) &&
 	       hosts_keep_up(&d->common))
 		status = kmeta_source_wait(source, WAIT_MILLISECONDS, &finding);
+	/* Kafka may have written a snapshot meanwhile. */
+	names_close(&d->in.names);
 	if (status == KMETA_DAMAGED && divergence_withdraws(&finding))
 		dump_withdraw(d, source, finding.offset);
 	if (status == KMETA_DAMAGED || status == KMETA_FAILED)
@@ -281,7 +260,9 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch, en
 	d->in.bytes += batch->size;
 	if (d->options->max_bytes >= 0 && d->in.bytes > d->options->max_bytes)
 		return false;
-	doubt_names_after_loss(d, batch);
+	if (d->in.topics && names_may_change(&d->in.names, batch) && !crew_catch_up(d))
+		return false;
+	dump_enter_names(d, batch);
 	if (d->in.learns_replicas)
 		d->common.out.buffer.failed |= !learn_replicas(d, batch);
 	check_order(d, batch, belief != BELIEVED);
@@ -310,8 +291,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 		if (d->options->hex &&
 		    (status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)))
 			d->in.header = source_batch_header(source);
-		if (status == KMETA_OK)
-			learn_names_once(d, &batch);
+		d->in.has_begun |= status == KMETA_OK;
 		if (status == KMETA_OK && first && d->in.input->origin == ORIGIN_PIPE)
 			input_note_start(&d->common, d->in.input, source_sequence(source)->first);
 		first = first && status != KMETA_OK;
@@ -355,7 +335,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.opened = NULL;
 	status = source_open_asking(&source, d->common.address, &backwards, &backwards, why);
 	if (status == KMETA_OK)
-		status = dump_find_tail(d, source, dump_learn_names, why);
+		status = dump_find_tail(d, source, why);
 	kmeta_source_close(source);
 	if (status != KMETA_OK)
 		return KMETA_FAILED;
@@ -489,6 +469,7 @@ void dump_input(struct dump *d, struct input *in)
 		input_stop_early(in);
 	input_hold(&d->common, in, common_report, &d->common);
 	kmeta_source_close(source);
+	names_close(&d->in.names);
 	kmeta_topics_free(d->in.topics);
 	d->in.topics = NULL;
 	d->common.address = NULL;

@@ -6,7 +6,7 @@
 
 /* Like a member of a crew, a counting dump writes and reports nothing. */
 enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
-                                 dump_prepare *prepare, struct kmeta_finding *why)
+                                 struct kmeta_finding *why)
 {
 	const size_t kept = d->common.out.buffer.size;
 	const int64_t printed = d->printed, folded = d->folded;
@@ -23,21 +23,22 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	        status == KMETA_DAMAGED)) {
 		struct printed_batch whole = { .batch = &batch };
 
-		if (status != KMETA_OK) {
-			if (!source_is_gap(why) ||
-			    filter_wants_offsets(d->common.filter, source_sequence(backwards)->gap))
-				dump_keep_passed(d, why);
+		if (status != KMETA_OK &&
+		    (!source_is_gap(why) ||
+		     filter_wants_offsets(d->common.filter, source_sequence(backwards)->gap)))
+			dump_keep_passed(d, why);
+		if (status != KMETA_OK && !(d->options->salvage && batch.size))
 			continue;
-		}
-		if (is_first) {
-			d->in.tail_offset = batch.last_offset + (batch.last_offset < INT64_MAX);
-			prepare(d, d->in.tail_offset);
-		}
-		is_first = false;
+		if (is_first && !d->printed)
+			d->in.tail_offset = offset_after(batch.last_offset);
+		is_first &= status != KMETA_OK;
+		whole.damage = status == KMETA_OK ? NULL : why;
+		dump_enter_names(d, &batch);
 		d->in.tail_last =
 			batch.last_offset > d->in.tail_last ? batch.last_offset : d->in.tail_last;
 		dump_records(d, &whole);
-		dump_no_ops_after(d, backwards, &batch);
+		if (status == KMETA_OK)
+			dump_no_ops_after(d, backwards, &batch);
 		d->common.out.buffer.size = kept;
 	}
 	/* Corrupt records after the last valid one can be salvaged. */

@@ -2,7 +2,6 @@
 /* records.c: the table kmeta_records(), with the records of a log. */
 #include "records.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static int records_connect(sqlite3 *db, void *aux, int argc, const char *const *argv,
@@ -36,9 +35,7 @@ static int records_close(sqlite3_vtab_cursor *cursor)
 	struct records_cursor *c = (struct records_cursor *)cursor;
 
 	records_reset(c);
-	kmeta_fields_release(&c->fields);
 	kmeta_printer_free(c->printer);
-	free(c->places);
 	records_nearby_release(&c->nearby);
 	return sql_close(&c->common);
 }
@@ -48,6 +45,7 @@ static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *l
 {
 	struct records_cursor *c = (struct records_cursor *)cursor;
 	const char *address;
+	bool is_wanted;
 	int code;
 
 	records_reset(c);
@@ -60,8 +58,11 @@ static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *l
 	c->common.is_at_end = c->wish.is_empty;
 	if (c->common.is_at_end)
 		return SQLITE_OK;
-	if (records_nearby_find(c, address))
-		return records_step(c);
+	if (records_nearby_find(c, address)) {
+		code = records_take(c, &c->nearby.scan, &is_wanted);
+		c->common.is_at_end = !is_wanted;
+		return code;
+	}
 	code = records_open_log(c, address);
 	if (code == SQLITE_OK)
 		code = records_step(c);
@@ -84,11 +85,11 @@ static int records_column_of(sqlite3_vtab_cursor *cursor, sqlite3_context *resul
 static int records_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 {
 	const struct records_cursor *c = (const struct records_cursor *)cursor;
-	const uint64_t file = sql_hash(0, c->batch.file, strlen(c->batch.file));
+	const uint64_t file = sql_hash(0, c->batch->file, strlen(c->batch->file));
 
-	*rowid =
-		sql_rowid(&c->common, sql_hash(file, &c->batch.position, sizeof(c->batch.position)),
-	                  c->number);
+	*rowid = sql_rowid(&c->common,
+	                   sql_hash(file, &c->batch->position, sizeof(c->batch->position)),
+	                   c->number);
 	return SQLITE_OK;
 }
 

@@ -3,6 +3,7 @@
 #ifndef SQL_RECORDS_H
 #define SQL_RECORDS_H
 
+#include "core/read/record_scan.h"
 #include "sql.h"
 
 enum records_column {
@@ -41,7 +42,7 @@ struct records_term {
 
 /* The conditions of a statement: ranges for the source, and terms for the rest. */
 struct records_wish {
-	struct kmeta_range offsets, times, epochs;
+	struct file_window window;
 	struct records_term terms[RECORDS_TERMS];
 	size_t terms_count;
 	bool compares_fields;        /* a term needs the decoded record */
@@ -55,18 +56,14 @@ struct records_wish {
 /* Kept between look-ups of single offsets. */
 struct records_nearby {
 	char *address; /* of the last look-up; NULL: none */
-	struct kmeta_point until;
 	int64_t offset;
-	const char *file; /* the file in which the source found it, or NULL */
+	const char *file; /* the file in which the scan of the log found it, or NULL */
 	int64_t position;
 	struct kmeta_pages *pages; /* NULL: not open */
 	struct kmeta_page page;
 	bool is_sound; /* "page" has no damage, so it can be searched */
-	/* If names are needed: the names of topics before the offset "known". */
-	char *path;
-	struct kmeta_topics *topics;
-	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
+	/* Has the row of a look-up, and the names of topics before the offset "known". */
+	struct record_scan scan;
 	int64_t known;
 };
 
@@ -74,44 +71,20 @@ struct records_cursor {
 	struct sql_cursor common;
 	struct records_wish wish;
 
-	/* The log. */
-	struct kmeta_source *source;
-	struct kmeta_point until;
-	char *path;
-	struct kmeta_dialect dialect;
-	struct kmeta_topics *topics; /* NULL: no names are needed */
-
-	int64_t last_offset; /* of the last row, if rows are sorted */
-	bool has_begun, has_row_before;
-
-	/*
-	 * The thread that reads ahead, or NULL. After its end, the scan continues with the batch
-	 * that it has left.
-	 */
-	struct records_ahead *ahead;
-	struct kmeta_bytes made; /* "data" of the row; null: not made yet */
-	bool has_rest;
-	enum kmeta_status rest;
-
-	/* The current batch, and the position in it. */
-	struct kmeta_batch batch;
-	bool is_in_batch, is_damaged;
-	/* The only row of a look-up in the kept page. */
-	bool is_lookup;
-	const struct kmeta_row *found; /* NULL: it was returned */
-	struct kmeta_finding damage;   /* of the batch */
-	struct kmeta_cursor at;
-	struct kmeta_cursor *places; /* the records of the batch, to read them backwards */
-	size_t places_left, places_capacity;
+	struct record_scan log;
+	struct records_ahead *ahead; /* the thread that reads "log" meanwhile, or NULL */
 
 	/* The current row. */
-	const struct kmeta_record *record; /* "read", or a record from the thread */
-	struct kmeta_record read;
-	int32_t number; /* of the record in its batch */
-	bool has_error;
-	struct kmeta_finding error;
-	enum { RECORDS_NOT_TRIED, RECORDS_DECODED, RECORDS_UNKNOWN } decoded;
-	struct kmeta_fields fields;
+	struct record_scan *scan; /* "log", or that of "nearby" */
+	const struct kmeta_batch *batch;
+	const struct kmeta_record *record; /* that of the scan, or one from the thread */
+	int32_t number;                    /* of the record in its batch */
+	struct kmeta_bytes made;           /* its "data"; null: not made yet */
+	bool has_met_fault;                /* it cannot be decoded, which was reported */
+
+	int64_t last_offset; /* of the last row, if rows are sorted */
+	bool has_row_before;
+	size_t shown_batches; /* the progress was shown after so many */
 
 	struct kmeta_printer *printer;
 	struct records_nearby nearby;
@@ -148,38 +121,31 @@ void records_wish_release(struct records_wish *wish);
 int records_open_log(struct records_cursor *c, const char *address);
 void records_close_log(struct records_cursor *c);
 
+/* Makes the record of a scan the row. */
+int records_take(struct records_cursor *c, struct record_scan *scan, bool *is_wanted);
+
 /* Moves to the next wanted record. */
 int records_step(struct records_cursor *c);
 
-/* Learns the names of topics from before the first record. "topics" may be NULL. */
-void records_learn_names(const struct records_cursor *c, struct kmeta_topics *topics,
-                         struct kmeta_dialect *dialect, const char *path, int64_t first,
-                         bool is_reverse);
-
-/* Decodes the record, unless it is decoded already. Sets its error if that fails. */
+/* Decodes the record, unless it is decoded already. Reports it once if that fails. */
 int records_decode(struct records_cursor *c);
 
 /* ---- records_ahead.c ---- */
 
-/*
- * Starts the thread if the log is long. Only the thread may use the source until
- * records_ahead_end().
- */
+/* Starts the thread if the log is long. Only the thread may use "log" until it has ended. */
 void records_ahead_begin(struct records_cursor *c);
 void records_ahead_end(struct records_cursor *c);
 
 /*
- * Takes the next record from the thread. It has its "data", but no bytes. False: the thread has
- * ended, and left the rest.
+ * Takes the next record from the thread. It has its "data", but no bytes. False: the thread has ended,
+ * and "status" and "why" are those of its last record_scan_next(), whose result it has left.
  */
-bool records_ahead_next(struct records_cursor *c, bool *is_new_batch);
-
-/* Does the same as kmeta_source_progress(), after the first record. */
-void records_ahead_progress(const struct records_cursor *c, int64_t *done, int64_t *total);
+bool records_ahead_next(struct records_cursor *c, enum kmeta_status *status,
+                        struct kmeta_finding *why);
 
 /* ---- records_nearby.c ---- */
 
-/* Finds the wanted offset in the kept page. False: open the log instead. */
+/* Makes the wanted record the current one of the scan in "nearby". False: open the log instead. */
 bool records_nearby_find(struct records_cursor *c, const char *address);
 
 /* Keeps the page around the wanted offset if the last look-up was close to it. */

@@ -23,7 +23,7 @@ struct made_record {
 	size_t at, size;            /* its "data" in the text of the block */
 };
 
-/* Whole batches, with the data of their records. */
+/* Records with their data, and the headers of their batches. */
 struct made_block {
 	struct kmeta_batch *batches;
 	struct made_record *records;
@@ -34,11 +34,9 @@ struct made_block {
 };
 
 struct records_ahead {
-	struct kmeta_source *source; /* only for the thread until it ends */
-	struct kmeta_dialect dialect;
+	struct record_scan *scan;      /* only for the thread until it ends */
 	struct kmeta_printer *printer; /* NULL: "data" is not needed */
 	unsigned flags;
-	struct kmeta_fields fields;
 
 	struct made_block blocks[BLOCKS];
 	struct made_block *block; /* the current one; NULL: none yet */
@@ -46,75 +44,42 @@ struct records_ahead {
 
 	struct ring ring;
 
-	/* The last result of kmeta_source_next() in the thread. */
+	/* The last result of record_scan_next() in the thread. */
 	enum kmeta_status status;
-	struct kmeta_batch batch;
-	struct kmeta_finding damage;
+	struct kmeta_finding why;
 };
 
 /* ---- the thread ---- */
 
 /* Appends the data of a record. False: it cannot be decoded. */
-static bool put_record_data(struct records_ahead *a, struct kmeta_buffer *text,
-                            struct made_record *made)
+static bool put_record_data(struct records_ahead *a, struct kmeta_buffer *text)
 {
-	struct kmeta_finding ignored; /* records_decode() reports it */
+	struct record_scan *s = a->scan;
 
-	made->at = text->size;
-	if (!kmeta_printer_fields(a->printer, text, &a->dialect, &made->record)) {
-		if (kmeta_decode_to_print(&a->dialect, &made->record, &a->fields, &ignored) !=
-		    KMETA_OK)
+	if (!kmeta_printer_fields(a->printer, text, &s->dialect, &s->record)) {
+		if (record_scan_decode(s) != KMETA_OK)
 			return false;
-		kmeta_fields_json(text, &a->fields, a->flags);
+		kmeta_fields_json(text, &s->fields, a->flags);
 	}
-	made->size = text->size - made->at;
 	return !text->failed;
 }
 
-/* Appends the next record of a batch. FAILED: the batch has damage, or memory ran out. */
-static enum kmeta_status add_made_record(struct records_ahead *a, struct made_block *block,
-                                         const struct kmeta_batch *batch, struct kmeta_cursor *at)
+/* Appends the record of the scan. False: it cannot be decoded, or memory ran out. */
+static bool add_made_record(struct records_ahead *a, struct made_block *block)
 {
-	struct made_record *made;
-	struct kmeta_finding ignored; /* records_step() reports it */
-	enum kmeta_status status;
+	const struct record_scan *s = a->scan;
+	const size_t at = block->text.size;
 
-	if (!ARRAY_RESERVE(block->records, block->records_capacity, block->records_count + 1))
-		return KMETA_FAILED;
-	made = &block->records[block->records_count];
-	made->batch = block->batches_count;
-	made->number = at->index;
-	made->size = 0;
-	status = kmeta_batch_next(batch, at, &made->record, &ignored);
-	if (status != KMETA_OK)
-		return status == KMETA_END ? KMETA_END : KMETA_FAILED;
-	if (a->printer && !put_record_data(a, &block->text, made))
-		return KMETA_FAILED;
-	block->records_count++;
-	return KMETA_OK;
-}
-
-/* Appends a batch. False: part of it is damaged, and nothing was added. */
-static bool add_made_batch(struct records_ahead *a, struct made_block *block,
-                           const struct kmeta_batch *batch)
-{
-	const struct kmeta_dialect before = a->dialect;
-	const size_t records = block->records_count, text = block->text.size;
-	struct kmeta_cursor at = { 0 };
-	enum kmeta_status status = KMETA_OK;
-
-	if (!ARRAY_RESERVE(block->batches, block->batches_capacity, block->batches_count + 1))
+	if (!ARRAY_RESERVE(block->records, block->records_capacity, block->records_count + 1) ||
+	    ((!s->number || !block->batches_count) &&
+	     !ARRAY_APPEND(block->batches, block->batches_count, block->batches_capacity,
+	                   s->batch)) ||
+	    (a->printer && !put_record_data(a, &block->text)))
 		return false;
-	while (status == KMETA_OK)
-		status = add_made_record(a, block, batch, &at);
-	if (status == KMETA_END) {
-		block->batches[block->batches_count++] = *batch;
-		return true;
-	}
-	a->dialect = before;
-	block->records_count = records;
-	block->text.size = text;
-	return false;
+	block->records[block->records_count++] =
+		(struct made_record){ s->record, block->batches_count - 1, s->number, at,
+		                      block->text.size - at };
+	return true;
 }
 
 /* Fills a block. False: the thread must end here. */
@@ -124,10 +89,10 @@ static bool fill_block(struct records_ahead *a, struct made_block *block)
 
 	block->batches_count = block->records_count = block->text.size = 0;
 	while (is_sound && block->text.size < BLOCK_TEXT && block->records_count < BLOCK_RECORDS) {
-		a->status = kmeta_source_next(a->source, &a->batch, &a->damage);
-		is_sound = a->status == KMETA_OK && add_made_batch(a, block, &a->batch);
+		a->status = record_scan_next(a->scan, &a->why);
+		is_sound = a->status == KMETA_OK && add_made_record(a, block);
 	}
-	kmeta_source_progress(a->source, &block->done, &block->total);
+	kmeta_source_progress(a->scan->source, &block->done, &block->total);
 	return is_sound;
 }
 
@@ -151,12 +116,12 @@ static void *run_ahead(void *context)
 /* False for the many small scans of a join. */
 static bool is_worth_it(const struct records_cursor *c)
 {
-	const struct kmeta_range *offsets = &c->wish.offsets;
+	const struct kmeta_range *offsets = &c->wish.window.offsets;
 	int64_t done, total;
 
 	if ((uint64_t)offsets->last - (uint64_t)offsets->first < BLOCK_RECORDS)
 		return false;
-	kmeta_source_progress(c->source, &done, &total);
+	kmeta_source_progress(c->log.source, &done, &total);
 	return total - done >= START_AT && port_processors() > 1;
 }
 
@@ -167,7 +132,6 @@ static void free_ahead(struct records_ahead *a)
 		free(a->blocks[i].records);
 		kmeta_buffer_release(&a->blocks[i].text);
 	}
-	kmeta_fields_release(&a->fields);
 	kmeta_printer_free(a->printer);
 	free(a);
 }
@@ -178,8 +142,7 @@ void records_ahead_begin(struct records_cursor *c)
 
 	if (!a)
 		return;
-	a->source = c->source;
-	a->dialect = c->dialect;
+	a->scan = &c->log;
 	a->flags = c->common.sql->options.flags;
 	ring_begin(&a->ring);
 	a->printer = c->wish.needs_data ? kmeta_printer_new(KMETA_LINE_JSON, a->flags) : NULL;
@@ -193,12 +156,6 @@ void records_ahead_begin(struct records_cursor *c)
 	free_ahead(a);
 }
 
-void records_ahead_progress(const struct records_cursor *c, int64_t *done, int64_t *total)
-{
-	*done = c->ahead->block->done;
-	*total = c->ahead->block->total;
-}
-
 void records_ahead_end(struct records_cursor *c)
 {
 	struct records_ahead *a = c->ahead;
@@ -206,11 +163,6 @@ void records_ahead_end(struct records_cursor *c)
 	if (!a)
 		return;
 	ring_end(&a->ring);
-	c->dialect = a->dialect;
-	c->has_rest = true;
-	c->rest = a->status;
-	c->batch = a->batch;
-	c->damage = a->damage;
 	c->ahead = NULL;
 	c->made = (struct kmeta_bytes){ 0 };
 	free_ahead(a);
@@ -232,7 +184,8 @@ static struct made_block *block_at_hand(struct records_ahead *a)
 	}
 }
 
-bool records_ahead_next(struct records_cursor *c, bool *is_new_batch)
+bool records_ahead_next(struct records_cursor *c, enum kmeta_status *status,
+                        struct kmeta_finding *why)
 {
 	struct records_ahead *a = c->ahead;
 	struct made_block *block = a->block;
@@ -240,13 +193,16 @@ bool records_ahead_next(struct records_cursor *c, bool *is_new_batch)
 
 	if (!block || a->next == block->records_count)
 		block = a->block = block_at_hand(a);
-	if (!block)
+	if (!block) {
+		*status = a->status;
+		*why = a->why;
+		records_ahead_end(c);
 		return false;
-	made = &block->records[a->next];
-	*is_new_batch = !a->next || made->batch != made[-1].batch;
-	if (*is_new_batch)
-		c->batch = block->batches[made->batch];
-	a->next++;
+	}
+	if (!a->next)
+		sql_goes_on(&c->common, block->done, block->total);
+	made = &block->records[a->next++];
+	c->batch = &block->batches[made->batch];
 	c->record = &made->record;
 	c->number = made->number;
 	if (made->size)

@@ -20,8 +20,8 @@ static bool put_printed_data(struct records_cursor *c, sqlite3_context *result)
 		return true;
 	}
 	c->common.scratch.size = 0;
-	if (c->decoded != RECORDS_NOT_TRIED || c->has_error ||
-	    !kmeta_printer_fields(c->printer, &c->common.scratch, &c->dialect, c->record))
+	if (c->scan->decoded != RECORD_UNTRIED || c->scan->error ||
+	    !kmeta_printer_fields(c->printer, &c->common.scratch, &c->scan->dialect, c->record))
 		return false;
 	sql_result_json(result, &c->common.scratch);
 	return true;
@@ -31,19 +31,20 @@ static void column_put_about(struct records_cursor *c, sqlite3_context *result, 
 {
 	int64_t number;
 
-	if (c->decoded != RECORDS_DECODED)
+	if (c->scan->decoded != RECORD_DECODED)
 		return;
 	c->common.scratch.size = 0;
 	if (column == RECORDS_DATA) {
-		kmeta_fields_json(&c->common.scratch, &c->fields, c->common.sql->options.flags);
+		kmeta_fields_json(&c->common.scratch, &c->scan->fields,
+		                  c->common.sql->options.flags);
 		sql_result_json(result, &c->common.scratch);
 	} else if (column == RECORDS_TOPIC) {
-		if (kmeta_fields_topic(&c->fields, c->topics, &c->common.scratch))
+		if (kmeta_fields_topic(&c->scan->fields, c->scan->names.topics, &c->common.scratch))
 			sql_result_buffer(result, &c->common.scratch);
 	} else if (column == RECORDS_PARTITION) {
-		if (kmeta_fields_partition(&c->fields, &number))
+		if (kmeta_fields_partition(&c->scan->fields, &number))
 			sqlite3_result_int64(result, number);
-	} else if (kmeta_fields_broker(&c->fields, &number))
+	} else if (kmeta_fields_broker(&c->scan->fields, &number))
 		sqlite3_result_int64(result, number);
 }
 
@@ -62,14 +63,14 @@ static int put_decoded(struct records_cursor *c, sqlite3_context *result, int co
 		return code;
 	if (column != RECORDS_ERROR)
 		column_put_about(c, result, column);
-	else if (c->has_error)
-		sqlite3_result_text(result, c->error.message, -1, SQLITE_TRANSIENT);
+	else if (c->scan->error)
+		sqlite3_result_text(result, c->scan->error->message, -1, SQLITE_TRANSIENT);
 	return SQLITE_OK;
 }
 
 static void put_codec(const struct records_cursor *c, sqlite3_context *result)
 {
-	const char *name = kmeta_codec_name(c->batch.attributes & KMETA_BATCH_CODEC);
+	const char *name = kmeta_codec_name(c->batch->attributes & KMETA_BATCH_CODEC);
 
 	sqlite3_result_text(result, name ? name : "unknown", -1, SQLITE_STATIC);
 }
@@ -87,7 +88,7 @@ int records_put_column(struct records_cursor *c, sqlite3_context *result, int co
 		sql_result_time(result, &c->common, c->record->timestamp);
 		break;
 	case RECORDS_EPOCH:
-		sqlite3_result_int(result, c->batch.epoch);
+		sqlite3_result_int(result, c->batch->epoch);
 		break;
 	case RECORDS_TYPE:
 		column_put_type(c, result);
@@ -103,22 +104,22 @@ int records_put_column(struct records_cursor *c, sqlite3_context *result, int co
 	case RECORDS_ERROR:
 		return put_decoded(c, result, column);
 	case RECORDS_FILE:
-		sqlite3_result_text(result, path_for_people(c->batch.file), -1, SQLITE_TRANSIENT);
+		sqlite3_result_text(result, path_for_people(c->batch->file), -1, SQLITE_TRANSIENT);
 		break;
 	case RECORDS_POSITION:
 		sqlite3_result_int64(result, c->record->position);
 		break;
 	case RECORDS_BATCH_OFFSET:
-		sqlite3_result_int64(result, c->batch.base_offset);
+		sqlite3_result_int64(result, c->batch->base_offset);
 		break;
 	case RECORDS_BATCH_SIZE:
-		sqlite3_result_int64(result, (sqlite3_int64)c->batch.size);
+		sqlite3_result_int64(result, (sqlite3_int64)c->batch->size);
 		break;
 	case RECORDS_CODEC:
 		put_codec(c, result);
 		break;
 	case RECORDS_VALID:
-		sqlite3_result_int(result, c->batch.valid);
+		sqlite3_result_int(result, c->batch->valid);
 		break;
 	case RECORDS_CONTROL:
 		sqlite3_result_int(result, c->record->control);

@@ -15,7 +15,7 @@ enum { NEARBY_OFFSETS = 4096, NEARBY_BYTES = 128 << 10 };
 
 static bool is_lookup(const struct records_cursor *c)
 {
-	return c->wish.offsets.first == c->wish.offsets.last && !c->wish.is_reverse;
+	return c->wish.window.offsets.first == c->wish.window.offsets.last && !c->wish.is_reverse;
 }
 
 static bool is_kept_log(const struct records_nearby *n, const char *address)
@@ -23,70 +23,54 @@ static bool is_kept_log(const struct records_nearby *n, const char *address)
 	return address && n->address && !strcmp(n->address, address);
 }
 
-/*
- * Begins with the names of topics at the beginning of the page, unless the known ones are from
- * before the offset.
- */
-static bool begin_names(struct records_cursor *c)
+static bool put_nearby_row(struct records_nearby *n, int64_t offset)
 {
-	struct records_nearby *n = &c->nearby;
-	const int64_t first = n->page.rows[0].record.offset;
+	const struct kmeta_row *row = &n->page.rows[offset - n->page.rows[0].record.offset];
 
-	if (n->topics && n->known >= first && n->known <= c->wish.offsets.first + 1)
-		return true;
-	kmeta_topics_free(n->topics);
-	n->topics = kmeta_topics_new();
-	n->known = first;
-	if (!n->topics || !kmeta_dialect_init(&n->dialect, c->common.sql->options.dialect))
-		return false;
-	records_learn_names(c, n->topics, &n->dialect, n->path, first, false);
-	return true;
+	return record_scan_put(&n->scan, &n->page.batches[row->batch], &row->record,
+	                       row->place.index);
 }
 
-/* Learns the names of topics up to the wanted offset. False: out of memory. */
-static bool learn_nearby_names(struct records_cursor *c)
+/* Learns the names of topics before an offset, from the start of the page unless they are known. */
+static bool learn_nearby_names(struct records_nearby *n, int64_t offset)
 {
-	struct records_nearby *n = &c->nearby;
-	struct kmeta_finding ignored; /* then the column is null */
+	const int64_t first = n->page.rows[0].record.offset;
+	struct kmeta_finding why;
 
-	if (!begin_names(c))
-		return false;
-	for (; n->known < c->wish.offsets.first; n->known++) {
-		const struct kmeta_record *record =
-			&n->page.rows[n->known - n->page.rows[0].record.offset].record;
-		const bool learns = kmeta_topics_wants(record);
-
-		if (learns && kmeta_decode(&n->dialect, record, &n->fields, &ignored) != KMETA_OK)
-			continue;
-		if (!kmeta_topics_learn(n->topics, record, learns ? &n->fields : NULL))
+	if (!n->scan.names.topics || n->known < first || n->known > offset + 1) {
+		if (!record_scan_renew_names(&n->scan))
 			return false;
+		names_learn(&n->scan.names, first);
+		n->known = first;
 	}
-	/* The scan itself learns from this record. */
-	n->known = c->wish.offsets.first + 1;
-	c->topics = n->topics;
-	c->dialect = n->dialect;
-	return true;
+	/* The scan of the log reports it. */
+	names_are_denied(&n->scan.names, &why);
+	for (; n->known < offset; n->known++)
+		if (!put_nearby_row(n, n->known))
+			return false;
+	return !n->scan.names.was_denied;
 }
 
 bool records_nearby_find(struct records_cursor *c, const char *address)
 {
 	struct records_nearby *n = &c->nearby;
-	const int64_t offset = c->wish.offsets.first;
+	const struct kmeta_point until = n->scan.until;
+	const int64_t offset = c->wish.window.offsets.first;
 	const struct kmeta_row *rows = n->page.rows;
 
 	n->file = NULL;
+	n->scan.needs_names = c->wish.needs_names;
 	if (!n->is_sound || !is_lookup(c) || !is_kept_log(n, address) ||
 	    offset < rows[0].record.offset || offset > rows[n->page.rows_count - 1].record.offset ||
-	    !kmeta_dialect_init(&c->dialect, c->common.sql->options.dialect) ||
-	    (c->wish.needs_names && !learn_nearby_names(c)))
+	    (until.kind == KMETA_POINT_OFFSET && offset >= until.value) ||
+	    !kmeta_dialect_init(&n->scan.dialect, c->common.sql->options.dialect) ||
+	    (c->wish.needs_names && !learn_nearby_names(n, offset)))
 		return false;
 	n->offset = offset;
-	c->until = n->until;
-	c->found = &rows[offset - rows[0].record.offset];
-	c->batch = n->page.batches[c->found->batch];
-	c->is_in_batch = c->is_lookup = true;
-	c->is_damaged = false;
-	return true;
+	/* Learning a deletion twice would drop the name that its record has. */
+	n->scan.needs_names &= n->known == offset;
+	n->known += n->scan.needs_names;
+	return put_nearby_row(n, offset);
 }
 
 static uint64_t offset_distance(int64_t from, int64_t to)
@@ -134,29 +118,31 @@ static void read_nearby(struct records_nearby *n, bool goes_back)
 void records_nearby_keep(struct records_cursor *c, const char *address)
 {
 	struct records_nearby *n = &c->nearby;
-	const int64_t offset = c->wish.offsets.first, before = n->offset;
+	const struct record_scan *log = &c->log;
+	const int64_t offset = c->wish.window.offsets.first, before = n->offset;
 	struct kmeta_finding ignored;
-	const bool is_same = is_kept_log(n, address);
 
 	/* Keep no page if the log ends at a time, which may be within the page. */
-	if (!is_lookup(c) || !n->file || path_is_read_once(c->path) ||
-	    (c->until.kind != KMETA_POINT_END && c->until.kind != KMETA_POINT_OFFSET))
+	if (!is_lookup(c) || !n->file || path_is_read_once(log->path) ||
+	    (log->until.kind != KMETA_POINT_END && log->until.kind != KMETA_POINT_OFFSET))
 		return;
 	n->offset = offset;
-	n->until = c->until;
-	if (!is_same) {
+	if (!is_kept_log(n, address)) {
 		records_nearby_release(n);
 		n->address = strdup(address);
-		n->path = strdup(c->path);
+		n->scan = (struct record_scan){ .path = strdup(log->path),
+			                        .flags = log->flags,
+			                        .given = log->given };
 		return;
 	}
+	n->scan.until = log->until;
 	if (offset_distance(before, offset) > NEARBY_OFFSETS &&
 	    offset_distance(offset, before) > NEARBY_OFFSETS)
 		return;
 	n->is_sound = false;
-	if (!n->path)
+	if (!n->scan.path)
 		return;
-	if (n->pages || kmeta_pages_open(&n->pages, c->path, &ignored) == KMETA_OK)
+	if (n->pages || kmeta_pages_open(&n->pages, log->path, &ignored) == KMETA_OK)
 		read_nearby(n, offset < before);
 }
 
@@ -164,12 +150,9 @@ void records_nearby_release(struct records_nearby *n)
 {
 	kmeta_page_release(&n->page);
 	kmeta_pages_close(n->pages);
-	kmeta_topics_free(n->topics);
-	kmeta_fields_release(&n->fields);
+	record_scan_close(&n->scan);
 	free(n->address);
-	free(n->path);
 	n->pages = NULL;
-	n->topics = NULL;
-	n->address = n->path = NULL;
+	n->address = NULL;
 	n->is_sound = false;
 }

@@ -234,9 +234,9 @@ static int plan_take_value(struct records_cursor *c, char letter, bool is_litera
 {
 	struct records_wish *w = &c->wish;
 	const struct condition *condition = conditions;
-	struct kmeta_range *const ranges[] = { [RECORDS_OFFSET] = &w->offsets,
-		                               [RECORDS_TIMESTAMP] = &w->times,
-		                               [RECORDS_EPOCH] = &w->epochs };
+	struct kmeta_range *const ranges[] = { [RECORDS_OFFSET] = &w->window.offsets,
+		                               [RECORDS_TIMESTAMP] = &w->window.times,
+		                               [RECORDS_EPOCH] = &w->window.epochs };
 	struct value_list values = { .list = value, .is_list = letter < 'a' };
 
 	values.is_constant = is_literal || values.is_list || sqlite3_value_frombind(value);
@@ -258,9 +258,7 @@ int records_wish_take(struct records_cursor *c, int number, const char *letters,
 	const struct kmeta_range all = { INT64_MIN, INT64_MAX };
 	int code = SQLITE_OK;
 
-	c->wish = (struct records_wish){ .offsets = all,
-		                         .times = all,
-		                         .epochs = all,
+	c->wish = (struct records_wish){ .window = { all, all, all },
 		                         .is_ordered = number & PLAN_ORDERED,
 		                         .is_reverse = number & PLAN_REVERSE,
 		                         .needs_names = number & PLAN_NAMES,
@@ -270,8 +268,9 @@ int records_wish_take(struct records_cursor *c, int number, const char *letters,
 		if (letters[i] > '9')
 			code = plan_take_value(c, letters[i], number & PLAN_LITERAL << i,
 			                       values[i]);
-	if (c->wish.offsets.first > c->wish.offsets.last ||
-	    c->wish.times.first > c->wish.times.last || c->wish.epochs.first > c->wish.epochs.last)
+	if (c->wish.window.offsets.first > c->wish.window.offsets.last ||
+	    c->wish.window.times.first > c->wish.window.times.last ||
+	    c->wish.window.epochs.first > c->wish.window.epochs.last)
 		c->wish.is_empty = true;
 	return code;
 }

@@ -146,14 +146,17 @@ static bool term_matches_fields(struct records_cursor *c, const struct records_t
 {
 	int64_t number;
 
-	if (term->filter && c->topics && c->record->offset < topics_known_from(c->topics))
-		(void)kmeta_filter_fields(term->filter, c->topics, &c->fields);
+	if (term->filter && c->scan->names.topics &&
+	    c->record->offset < topics_known_from(c->scan->names.topics))
+		(void)kmeta_filter_fields(term->filter, c->scan->names.topics, &c->scan->fields);
 	c->common.scratch.size = 0;
 	if (term->column == RECORDS_TOPIC)
-		return kmeta_fields_topic(&c->fields, c->topics, &c->common.scratch) &&
+		return kmeta_fields_topic(&c->scan->fields, c->scan->names.topics,
+		                          &c->common.scratch) &&
 		       term_has_value(term, c->common.scratch.at, c->common.scratch.size);
-	return (term->column == RECORDS_BROKER ? kmeta_fields_broker(&c->fields, &number)
-	                                       : kmeta_fields_partition(&c->fields, &number)) &&
+	return (term->column == RECORDS_BROKER
+	                ? kmeta_fields_broker(&c->scan->fields, &number)
+	                : kmeta_fields_partition(&c->scan->fields, &number)) &&
 	       term_has_value(term, &number, sizeof(number));
 }
 

@@ -8,11 +8,10 @@
 #include "job.h"
 
 /*
- * Reads the names of topics in a log from an offset up to a point; if the offset is 0, also those
- * in its newest checkpoint. The caller frees them. Returns NULL if memory runs out.
+ * Reads the names of topics in a log from an offset on, with those of deleted ones. The caller frees
+ * them. Returns NULL if memory runs out.
  */
-struct kmeta_topics *names_read(const char *path, int64_t from, const struct kmeta_point *until,
-                                struct job *job);
+struct kmeta_topics *names_read(const char *path, int64_t from, struct job *job);
 
 /* Returns "these" if they have the topic of the record, or else "others". Either may be NULL. */
 const struct kmeta_topics *names_for(const struct kmeta_fields *fields,

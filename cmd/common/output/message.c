@@ -90,12 +90,11 @@ void common_say(struct common *c, const struct kmeta_finding *found)
 	say_line(c, &line, common_hides(finding->code) ? KMETA_ERROR : KMETA_WARNING);
 }
 
-void common_say_denied_names(struct common *c, const struct kmeta_topics *topics,
-                             const char *address)
+void common_say_denied_names(struct common *c, struct names *names)
 {
 	struct kmeta_finding why;
 
-	if (!names_are_denied(topics, address, &why))
+	if (!names_are_denied(names, &why))
 		return;
 	common_say(c, &why);
 	c->trouble |= is_read_error(why.system_error);

@@ -29,7 +29,6 @@
 #include "core/record/decode.h"
 #include "core/record/dialect.h"
 #include "core/record/kind.h"
-#include "core/select/learn_names.h"
 #include "core/select/topics.h"
 
 /* Kafka's longest name of a topic has 249 bytes. Much longer ones come from damaged records. */
@@ -394,14 +393,16 @@ static bool apply_choice(struct counter *c, const struct ahead_record *r)
 	if (c->choice.is_read_once && r->record->offset == c->steps.batch.base_offset &&
 	    !filter_learn(filter, &c->steps.batch))
 		return false;
-	if (fields && !kmeta_topics_learn(c->choice.names, r->record, fields))
+	/* The list at the end has deleted topics too. */
+	if (fields && r->record->type != KMETA_REMOVE_TOPIC_RECORD &&
+	    !kmeta_topics_learn(c->choice.names->topics, r->record, fields))
 		return false;
 	c->is_wanted = kmeta_filter_record(filter, &c->steps.batch, r->record);
 	if (c->is_wanted && kmeta_filter_needs_fields(filter)) {
 		if (r->partition && decode_as(r->schema, r->record, &c->trial, c->why) == KMETA_OK)
 			fields = &c->trial;
-		c->is_wanted =
-			fields && filter_wants_fields(filter, c->choice.names, r->record, fields);
+		c->is_wanted = fields && filter_wants_fields(filter, c->choice.names->topics,
+		                                             r->record, fields);
 	}
 	if (!c->is_wanted)
 		return true;
@@ -540,9 +541,7 @@ static bool begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 		c->stats->first_offset = -1;
 	if (c->seam.side == KMETA_SIDE_LOG && before != KMETA_SIDE_LOG && c->has_begun)
 		c->state.next = MAX(c->seam.end_offset, 0);
-	/* The caller cannot learn where a pipe begins. */
-	if (c->choice.is_read_once && !c->has_begun && !batch_is_start(batch))
-		topics_doubt(c->choice.names, INT64_MAX);
+	names_enter(c->choice.names, batch);
 	c->has_begun = true;
 	c->batch_bytes = batch->size;
 	c->has_start |= !batch->base_offset;
@@ -566,6 +565,7 @@ static void count_no_op_run(struct counter *c)
 		return;
 	run.size *= run.count;
 	c->after.offset += run.count;
+	c->choice.names->due += run.count;
 	c->state.next += run.count;
 	c->stats->records += run.count;
 	c->stats->batches += run.count;
@@ -669,26 +669,6 @@ static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 	}
 	qsort(stats->topics, stats->topics_count, sizeof(*stats->topics), by_topic_bytes);
 	return true;
-}
-
-/* The topics that are older than the segments have their names in a snapshot. */
-static bool list_named_topics(struct counter *c, const char *path)
-{
-	struct kmeta_dialect dialect = { 0 };
-	const struct names names = { .topics = kmeta_topics_new(),
-		                     .dialect = &dialect,
-		                     .backwards = true,
-		                     .limit = INT64_MAX };
-	struct extent log;
-	bool is_listed;
-
-	extent_begin(&log, path);
-	if (names.topics && (log.is_directory || c->choice.filter) && extent_read_start(&log) &&
-	    kmeta_dialect_init(&dialect, c->options.dialect))
-		names_learn(&names, path, log.start.offset);
-	is_listed = names.topics && list_topics(c, names.topics);
-	kmeta_topics_free(names.topics);
-	return is_listed;
 }
 
 static bool list_brokers(struct counter *c)
@@ -893,6 +873,8 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	const struct kmeta_source_options asked = { .until = &c.options.until,
 		                                    .offsets = &offsets,
 		                                    .times = &times };
+	struct names own = { 0 };
+	struct kmeta_dialect dialect;
 	struct whole_stats *whole;
 	enum kmeta_status status = OPTIONS_TAKE(c.options, options, why);
 
@@ -922,8 +904,16 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		                       .image = kmeta_image_new(),
 		                       .lacks_only_no_ops =
 		                               text_lacks_only_no_ops(spool_text_facts(path)) };
-	status =
-		c.state.image ? steps_begin(&c.steps, c.options.dialect, why) : finding_memory(why);
+	if (!choice.names) {
+		own = (struct names){ .address = path,
+			              .topics = kmeta_topics_new(),
+			              .dialect = &dialect };
+		c.choice.names = &own;
+	}
+	status = c.state.image && c.choice.names->topics
+	                 ? steps_begin(&c.steps, c.options.dialect, why)
+	                 : finding_memory(why);
+	dialect = c.steps.dialect;
 	if (status == KMETA_OK)
 		status = list_checkpoints(&c, path, why);
 	if (status == KMETA_OK)
@@ -936,8 +926,10 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		whole->knows_level = c.stats->metadata_version || !c.state.image->is_partial;
 	image_discard(&c.state.image);
 	stat_state_drop_base(&c.state);
-	if (status == KMETA_OK && (!list_named_topics(&c, path) || !list_brokers(&c)))
+	if (status == KMETA_OK && (!list_topics(&c, c.choice.names->topics) || !list_brokers(&c)))
 		status = finding_memory(why);
+	names_close(&own);
+	kmeta_topics_free(own.topics);
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);
 		name_releases(&c);

@@ -4,11 +4,11 @@
 #define KMETA_STAT_STAT_H
 
 #include "cluster/stat/stat_space.h"
+#include "core/select/learn_names.h"
 
 struct stat_choice {
 	struct kmeta_filter *filter; /* NULL: all records count */
-	struct kmeta_topics
-		*names; /* with a filter: the topics from before the log; it learns the others */
+	struct names *names;         /* has learned nothing yet; NULL: the call makes its own */
 	bool is_read_once;
 };
 

@@ -7,6 +7,7 @@
 
 #include "cluster/state/partition_record.h"
 #include "cluster/timeline/kept_states.h"
+#include "core/select/learn_names.h"
 
 /* Bytes of the log in one stretch. */
 enum { STRETCH_BYTES = 64 << 10 };
@@ -35,7 +36,8 @@ struct kmeta_timeline {
 	/* Only for the scan. */
 	struct kmeta_pages *pages;
 	struct kmeta_dialect stream; /* learns from the records */
-	bool begun;                  /* the names from before the log were learned */
+	struct names names;          /* learns what the records do not tell */
+	bool begun;                  /* the first state was loaded */
 	int64_t next_offset;         /* of the next record; -1: any */
 	int64_t latest;              /* time of any batch; INT64_MIN: none */
 	bool out_of_memory;

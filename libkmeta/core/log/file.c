@@ -578,14 +578,14 @@ static void show_skipped(struct log_file *f, struct kmeta_batch batch)
 	const unsigned codec = batch.attributes & KMETA_BATCH_CODEC;
 	struct kmeta_finding ignored; /* nobody has asked for this batch */
 
-	if (stream_need(&f->stream, size) < size ||
-	    batch_crc(stream_at(&f->stream), size) != batch.crc)
+	if (stream_need(&f->stream, size) < size)
 		return;
-	batch.valid = true;
+	batch.valid = batch_crc(stream_at(&f->stream), size) == batch.crc;
 	batch.records = bytes_at(stream_at(&f->stream) + BATCH_HEADER, size - BATCH_HEADER);
 	f->unpacked.size = 0;
 	if (codec != KMETA_NONE) {
-		if (codec_unpack_with(&f->codecs, codec, batch.records, &f->unpacked,
+		if (!batch.valid ||
+		    codec_unpack_with(&f->codecs, codec, batch.records, &f->unpacked,
 		                      KMETA_BATCH_LIMIT, &ignored) != KMETA_OK)
 			return;
 		batch.records = kmeta_buffer_bytes(&f->unpacked);

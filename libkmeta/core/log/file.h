@@ -21,7 +21,7 @@ struct file_scan {
 	bool is_cut;   /* the last candidate was */
 };
 
-/* Gets the valid batches that are skipped as unwanted. "take" may be NULL. */
+/* Gets the batches that are skipped as unwanted, even corrupt ones. "take" may be NULL. */
 struct skip_watcher {
 	void (*take)(void *context, const struct kmeta_batch *batch);
 	void *context;

@@ -71,6 +71,12 @@ static inline uint64_t filter_refused_types(const struct kmeta_filter *f)
 	                  : (f->types.any ? ~f->types.metadata : 0) | f->not_types.metadata;
 }
 
+static inline bool filter_refuses_no_ops(const struct kmeta_filter *f)
+{
+	return f->topics.count || f->partitions.count || f->brokers.count ||
+	       filter_refused_types(f) >> KMETA_NO_OP_RECORD & 1;
+}
+
 /* Parses a decimal number, which may be negative. False: the text is no number, or too large. */
 bool filter_decimal(const char *text, size_t size, int64_t *number);
 

@@ -10,6 +10,7 @@
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/search.h"
+#include "core/log/extent.h"
 #include "core/select/topics.h"
 
 struct given_file {
@@ -88,12 +89,11 @@ static bool list_given_files(struct given_names *g)
 	return g->topics;
 }
 
-void given_names_learn(struct given_names *given, const struct names *names, const char *address,
-                       int64_t first_offset)
+void given_names_learn(const struct names *names)
 {
-	const int64_t start = given && given->paths_count > 1 ? start_of_given(address) : -1;
+	struct given_names *given = names->given;
+	const int64_t start = given && given->paths_count > 1 ? start_of_given(names->address) : -1;
 
-	names_learn(names, address, first_offset);
 	if (start <= 1 || start == INT64_MAX || (!given->topics && !list_given_files(given)))
 		return;
 	for (; given->learned < given->count && given->at[given->learned].start < start;
@@ -102,9 +102,8 @@ void given_names_learn(struct given_names *given, const struct names *names, con
 		struct names all = *names;
 
 		all.topics = given->topics;
-		all.dialect = &dialect;
 		all.backwards = true;
-		names_learn_file(&all, given->at[given->learned].path);
+		names_learn_file(&all, &dialect, given->at[given->learned].path);
 	}
 	/* Another directory may be a redacted copy, which has other names for the same IDs. */
 	topics_merge(names->topics, given->topics, given->is_one_directory);

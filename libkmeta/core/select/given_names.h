@@ -3,19 +3,16 @@
 #ifndef KMETA_SELECT_GIVEN_NAMES_H
 #define KMETA_SELECT_GIVEN_NAMES_H
 
-#include "core/select/learn_names.h"
-
-struct given_names;
+#include "core/select/run_names.h"
 
 /* Borrows the paths of all inputs, and reads nothing yet. NULL: out of memory. */
 struct given_names *given_names_new(const char *const *paths, size_t count);
 void given_names_free(struct given_names *given);
 
 /*
- * Does the same as names_learn(). A segment among the inputs then also gets the names in the given
- * snapshots and earlier segments, each of which is read once. "given" may be NULL.
+ * Gives a segment among the inputs the names in the given snapshots and earlier segments, each of
+ * which is read once.
  */
-void given_names_learn(struct given_names *given, const struct names *names, const char *address,
-                       int64_t first_offset);
+void given_names_learn(const struct names *names);
 
 #endif

@@ -2,6 +2,7 @@
 /* topics.c: learns the names of topics, and the contents of ACLs, from the records of a stream. */
 #include "core/select/topics.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -179,12 +180,13 @@ static struct lesson lesson_of(struct kmeta_topics *t, const struct kmeta_record
 
 static struct topic *make_topic(const struct names *names, const struct lesson *l, uint64_t place)
 {
-	struct topic *topic = malloc(sizeof(*topic) + l->name.size);
+	struct topic *topic = malloc(sizeof(*topic) + l->name.size + 1);
 
 	if (!topic)
 		return NULL;
 	memcpy(topic->id, l->id, ID_SIZE);
 	memcpy(topic->name, l->name.data, l->name.size);
+	topic->name[l->name.size] = 0;
 	topic->size = (uint16_t)l->name.size;
 	topic->place = place;
 	topic->is_simple = scalar_is_simple(l->name);
@@ -242,15 +244,16 @@ void topics_merge(struct kmeta_topics *into, const struct kmeta_topics *from, bo
 			                  topic->is_acl };
 
 		if ((overrides || !find_id(&into->names->table, l.hash, l.id)) &&
-		    !add_topic(into, &l))
+		    !add_topic(into, &l)) {
+			topics_note_error(into, ENOMEM);
 			topics_doubt(into, INT64_MAX);
+		}
 	}
 }
 
 bool kmeta_topics_wants(const struct kmeta_record *record)
 {
-	return !record->control && (uint32_t)record->type < 64 &&
-	       TOPICS_WANTED_TYPES >> record->type & 1;
+	return topics_want_record(record);
 }
 
 bool kmeta_topics_learn(struct kmeta_topics *topics, const struct kmeta_record *record,
@@ -388,6 +391,12 @@ void topics_expect(const struct kmeta_topics *topics, const struct expected_topi
 		__builtin_prefetch(topic);
 		__builtin_prefetch(topic->name + ID_SIZE);
 	}
+}
+
+void topics_expect_later(const struct kmeta_topics *topics, const struct expected_topics *ids)
+{
+	for (size_t i = 0; i < ids->count; i++)
+		table_fetch(&topics->names->table, topic_hash(topics, ids->at[i]));
 }
 
 void topics_doubt(struct kmeta_topics *topics, int64_t known_from)

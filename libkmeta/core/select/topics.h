@@ -6,8 +6,8 @@
 #include "kmeta/select.h"
 
 /*
- * Returns the name of a topic if scalar_is_simple(). "data" NULL: the name is not simple, or
- * unknown if *known is false.
+ * Returns the name of a topic if scalar_is_simple(), with a NUL after it. "data" NULL: the name is
+ * not simple, or unknown if *known is false.
  */
 struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const uint8_t *id,
                                       bool *known);
@@ -22,6 +22,9 @@ struct expected_topics {
 
 /* Prefetches their names. */
 void topics_expect(const struct kmeta_topics *topics, const struct expected_topics *ids);
+
+/* Prefetches what topics_expect() would wait for. */
+void topics_expect_later(const struct kmeta_topics *topics, const struct expected_topics *ids);
 
 /* True if the name is unknown. Faster than kmeta_topics_name(), since it trusts a seeded hash of 64 bits. */
 bool topics_lack_name(const struct kmeta_topics *topics, const uint8_t *id);
@@ -71,5 +74,11 @@ static inline bool topics_is_creation(const struct kmeta_record *record)
 	((uint64_t)(1 << KMETA_TOPIC_RECORD | 1 << KMETA_REMOVE_TOPIC_RECORD | \
 	            1 << KMETA_ACCESS_CONTROL_ENTRY_RECORD |                   \
 	            1 << KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD | TRANSACTION_TYPES))
+
+static inline bool topics_want_record(const struct kmeta_record *record)
+{
+	return !record->control && (uint32_t)record->type < 64 &&
+	       TOPICS_WANTED_TYPES >> record->type & 1;
+}
 
 #endif

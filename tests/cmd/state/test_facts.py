@@ -7,6 +7,7 @@ otherwise be unknown. A new fact is a row of FACTS, a new interface one of INTER
 import collections
 import functools
 import json
+import math
 import re
 import shutil
 from dataclasses import dataclass, field
@@ -35,6 +36,9 @@ class State:
     dynamic_voters: list | None = None
     brokers: dict = field(default_factory=dict)
     partitions: dict = field(default_factory=dict)
+    names: dict = field(default_factory=dict)
+    lives: dict = field(default_factory=dict)  # the offsets of each topic's creation and deletion
+    changes: dict = field(default_factory=dict)  # the topic ID of each partition change
 
     def apply(self, record):
         data = record['data']
@@ -51,12 +55,17 @@ class State:
                 self.brokers[data['brokerId']] = data
             case 'UNREGISTER_BROKER':
                 del self.brokers[data['brokerId']]
+            case 'TOPIC':
+                self.names[data['topicId']] = data['name']
+                self.lives[data['topicId']] = record['offset'], math.inf
             case 'PARTITION':
                 self.partitions[data['topicId'], data['partitionId']] = data
             case 'PARTITION_CHANGE':
+                self.changes[record['offset']] = data['topicId']
                 key = data['topicId'], data['partitionId']
                 self.partitions[key] = self.partitions[key] | {k: v for k, v in data.items() if v not in (None, -2)}
             case 'REMOVE_TOPIC':
+                self.lives[data['topicId']] = self.lives[data['topicId']][0], record['offset']
                 self.partitions = {key: each for key, each in self.partitions.items() if key[0] != data['topicId']}
 
 
@@ -72,6 +81,14 @@ def by_election(question):
     """No snapshot has the election, and quorum-state has only the last one."""
     election, form = question.state.election, question.form
     return by_state(question) and (form.has(election['offset']) or form.has_quorum_state and election == form.last.election)
+
+
+def named_changes(question):
+    """The partition changes that the form has, if a valid record or any snapshot has the topic's name."""
+    state, form = question.state, question.form
+    named = {topic for topic, (first, last) in state.lives.items()
+             if form.has(first) or any(first < end <= last for end in form.snapshots)}
+    return {at: state.names[topic] for at, topic in state.changes.items() if form.has(at) and topic in named}
 
 
 # The truth in a state, where None means that the fact does not apply; and when a form determines it.
@@ -235,7 +252,50 @@ INTERFACES = [
 ]
 
 
+CHANGE = 'PARTITION_CHANGE_RECORD'
+
+
+def by_offset(text):
+    return {row['offset']: row['topic'] for row in map(json.loads, text.splitlines())}
+
+
+def dumped_names(question, *more):
+    return by_offset(question.text('dump', '--json', '--names', '--salvage', f'--type={CHANGE}', *more, question.address))
+
+
+def selected_names(question):
+    query = f"select offset, topic from records where type = '{CHANGE}'"
+    return by_offset(question.text('sql', '--json', '--salvage', question.address, query))
+
+
+def browsed_names(question):
+    shown = question.text('browse', '--print', '--size=200x1000', f'--command=&type={CHANGE}<Enter>', question.path)
+    return {int(at): name for at, name in re.findall(r'(?m)^\W+(\d+) .* PARTITION_CHANGE +(\S+)/\d+ ', shown)}
+
+
+# Each interface that lists the partition changes with their topics.
+NAMERS = {'dump': dumped_names, 'dump --reverse': lambda q: dumped_names(q, '--reverse'), 'SQL': selected_names,
+          'browse': browsed_names}
+
+
+def wrong_names(question):
+    truth = named_changes(question)
+    for interface, read in NAMERS.items():
+        answer = read(question)
+        if wrong := [at for at, name in truth.items() if answer.get(at) != name]:
+            yield f'topic names: {interface} says {answer.get(wrong[0])} at {wrong[0]}, not {truth[wrong[0]]}'
+    if truth:
+        name = truth[max(truth)]
+        types = question.json('stat', f'--topic={name}')['types']
+        if sum(row['records'] for row in types if row['type'] == CHANGE) < list(truth.values()).count(name):
+            yield f'topic names: stat lacks changes of {name}'
+        if not question.text('history', '--partial', '--json', question.path, f'topics/{name}').count(CHANGE):
+            yield f'topic names: history has no change of {name}'
+
+
 def wrong_answers(question):
+    if question.is_at_end:
+        yield from wrong_names(question)
     for facts, interface, read in INTERFACES:
         # The first screen shows what Kafka would have on startup, which ends at a hole.
         if interface in AT_END and not (question.is_at_end and not question.form.hole):
