@@ -2,6 +2,34 @@
 /*
  * kmeta.h: read, replay, compare and check the metadata log of a Kafka KRaft quorum.
  *
+ * This program prints each change of a leader, with the name of the topic:
+ *
+ *	#include <kmeta.h>
+ *	#include <stdio.h>
+ *
+ *	int main(int argc, char **argv)
+ *	{
+ *		struct kmeta_records *records = NULL;
+ *		const struct kmeta_item *item;
+ *		struct kmeta_finding why;
+ *		enum kmeta_status status;
+ *
+ *		status = kmeta_records_open(&records, argc > 1 ? argv[1] : "-", NULL, &why);
+ *		while (status == KMETA_OK &&
+ *		       (status = kmeta_records_next(records, &item, &why)) == KMETA_OK) {
+ *			const struct kmeta_field *leader = kmeta_fields_find(item->line.fields, "leader");
+ *			int64_t partition;
+ *
+ *			if (leader && kmeta_fields_partition(item->line.fields, &partition))
+ *				printf("%lld %s/%lld leader=%lld\n", (long long)item->line.record->offset,
+ *				       item->topic, (long long)partition, (long long)leader->value.integer);
+ *		}
+ *		if (status != KMETA_END)
+ *			fprintf(stderr, "%s\n", why.message);
+ *		kmeta_records_close(records);
+ *		return status == KMETA_END ? 0 : 2;
+ *	}
+ *
  * This header includes one header for each layer of the library, lowest first. Each documents
  * its calls; those that few programs need are in kmeta/LAYER_extra.h.
  *
@@ -23,25 +51,6 @@
  * - kmeta/check.h: whether logs are whole, and whether nodes agree
  * - kmeta/merge.h: several damaged copies of a log as one log
  * - kmeta/rewrite.h: a state for an older release, or for fewer brokers
- *
- * A whole program is in libkmeta(3). In short, reading a log goes like this:
- *
- *	struct kmeta_dialect dialect;
- *	struct kmeta_fields fields = { 0 };
- *
- *	if (!kmeta_dialect_init(&dialect, NULL) ||
- *	    kmeta_source_open(&source, "/var/kafka/__cluster_metadata-0", NULL, &why) != KMETA_OK)
- *		return 2;
- *	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK) {
- *		struct kmeta_cursor cursor = { 0 };
- *
- *		while (kmeta_batch_next(&batch, &cursor, &record, &why) == KMETA_OK)
- *			if (kmeta_decode(&dialect, &record, &fields, &why) == KMETA_OK)
- *				... kmeta_fields_find(&fields, "leader") ...
- *	}
- *	kmeta_fields_release(&fields);
- *	kmeta_source_close(source);
- *	return status == KMETA_END ? 0 : 2;
  *
  * libkmeta(3) has the rules for options, ownership and threads, and kmeta(7) the memory bound. Also,
  * for every function:

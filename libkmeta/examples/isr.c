@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * isr.c: prints the offset and type of each record, and the ISR of those that set one.
+ * isr.c: prints the offset and type of each record, and the ISR of those that set one. It
+ * reports damage, and goes on after it.
  *
  *	cc -o isr isr.c $(pkg-config --cflags --libs libkmeta)
  *	./isr /var/lib/kafka/data
@@ -20,44 +21,32 @@ static void print_isr(const struct kmeta_record *record, const struct kmeta_fiel
 	printf("\n");
 }
 
-/* Returns KMETA_END unless it stops at a fault. */
-static enum kmeta_status print_isrs(struct kmeta_source *source, struct kmeta_dialect *dialect,
-                                    struct kmeta_finding *why)
-{
-	struct kmeta_fields fields = { 0 };
-	struct kmeta_batch batch;
-	enum kmeta_status status;
-
-	while ((status = kmeta_source_next(source, &batch, why)) == KMETA_OK) {
-		struct kmeta_cursor cursor = { 0 };
-		struct kmeta_record record;
-
-		while ((status = kmeta_batch_next(&batch, &cursor, &record, why)) == KMETA_OK &&
-		       (status = kmeta_decode(dialect, &record, &fields, why)) == KMETA_OK)
-			print_isr(&record, &fields);
-		if (status != KMETA_END)
-			break;
-	}
-	kmeta_fields_release(&fields);
-	return status;
-}
-
 int main(int argc, char **argv)
 {
-	struct kmeta_source *source = NULL;
-	struct kmeta_dialect dialect;
+	struct kmeta_records *records;
+	const struct kmeta_item *item;
 	struct kmeta_finding why;
 	enum kmeta_status status;
+	int result = 0;
 
-	if (argc != 2 || !kmeta_dialect_init(&dialect, NULL)) {
+	if (argc != 2) {
 		fprintf(stderr, "usage: isr DIRECTORY|SEGMENT|SNAPSHOT\n");
 		return 2;
 	}
-	status = kmeta_source_open(&source, argv[1], NULL, &why);
-	if (status == KMETA_OK)
-		status = print_isrs(source, &dialect, &why);
-	if (status != KMETA_END)
+	if (kmeta_records_open(&records, argv[1], NULL, &why) != KMETA_OK) {
+		fprintf(stderr, "%s: %s\n", argv[1], why.message);
+		return 2;
+	}
+	while ((status = kmeta_records_next(records, &item, &why)) != KMETA_END) {
+		if (status == KMETA_OK) {
+			print_isr(item->line.record, item->line.fields);
+			continue;
+		}
 		fprintf(stderr, "%s: %s\n", why.file ? why.file : argv[1], why.message);
-	kmeta_source_close(source);
-	return status == KMETA_END ? 0 : 2;
+		result = 2;
+		if (status == KMETA_FAILED)
+			break;
+	}
+	kmeta_records_close(records);
+	return result;
 }

@@ -43,6 +43,23 @@ build() {
 		cmp got wanted
 		run -2 $program nowhere
 		[[ $output == 'nowhere: cannot open'* ]]
+		run -2 $program "$TESTDATA/faults/bitflip-crc"
+		[[ $output == *'CRC-32C mismatch'*PARTITION* ]]
+	done
+}
+
+@test "the example elections has the names of kmeta dump after retention, in C and in C++" {
+	long_test
+	build elections
+	c++ -std=c++17 -Wall -Wextra -Wpedantic -Werror -o plus -x c++ "$examples/elections.c" $(pkg-config --cflags --libs libkmeta) \
+		-Wl,-rpath,"$prefix/lib"
+	cp -r "$log" aged
+	rm aged/00000000000000000000.*
+	kmeta dump --json --names aged | jq -r 'select(.data.leader) | "\(.offset) \(.topic // .data.topicId)/\(.data.partitionId) leader=\(.data.leader)"' >wanted
+	grep -q ' orders/3 ' wanted
+	for program in ./shared ./static ./plus; do
+		$program aged | cmp wanted -
+		run -2 $program <"$TESTDATA/faults/unknown-record-type/00000000000000000000.log"
 	done
 }
 

@@ -160,7 +160,7 @@ prototypes() {
 	python3 "$recorded/signatures.py" "$project/python/kmeta" | holds python
 }
 
-@test "the first program in the manual compiles and runs" {
+@test "the program in the manual that counts topics compiles and runs" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
 	sed -n '/^Count the topics/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
 	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
@@ -179,10 +179,11 @@ prototypes() {
 
 @test "the reading program in the manual learns of missing segments" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
-	sed -n '/^Print each change of a partition/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
+	sed -n '/^This program prints each change/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
 	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
 	export LD_LIBRARY_PATH=$KMETA_BIN
 	run -0 ./example "$node"
+	[[ $output == *' orders/3 leader='* ]]
 	for segment in 2 '$'; do
 		rm -rf lost
 		cp -r "$node" lost
@@ -190,6 +191,16 @@ prototypes() {
 		run -2 ./example lost
 		[[ $output == *'records '*' are missing'* ]]
 	done
+}
+
+@test "kmeta.h and the manual begin with the example elections" {
+	words() {
+		tr -s ' \t\n' ' '
+	}
+	program=$(sed -n '/^#include/,$p' "$project/libkmeta/examples/elections.c" | words)
+	[[ $program == *kmeta_records_next* ]]
+	[[ $(sed 's/^ \*//' "$project/libkmeta/kmeta.h" | words) == *"$program"* ]]
+	[[ $(sed 's/\\e/\\/' "$project/man/libkmeta.3" | words) == *"$program"* ]]
 }
 
 @test "the program in the manual that writes a record compiles and runs" {
