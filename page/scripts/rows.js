@@ -3,7 +3,7 @@
 import { $, element, showText, styled, withoutColors } from './text.js';
 
 // The offset, and after the time, the epoch and the type, the end of a folded run.
-const ROW = /^ *(\d+) {2}(?:(?:\S+ +){3}\d+ folded, up to offset (\d+))?/;
+const ROW = /^ *(-?\d+) {2}(?:(?:\S+ +){3}\d+ folded, up to offset (\d+))?/;
 const HEAD = /^( *\d+) {2}(\S+)T([\d:.]{12})(\S*) +e(\S+) +(\S+) */d;
 // PARTITION_CHANGE is the most common type.
 const TYPE_WIDTH = 16;

@@ -9,7 +9,7 @@ const TABLE = { takes: 'one', isWide: true, hasMoment: true, isTable: true };
 // tables in tables.js. All views with a moment show the state at the same point.
 export const VIEWS = [
   { name: 'Records', takes: 'one', isWide: true, hasPages: true,
-    hint: 'a topic or a text   --type=CONFIG   --time=14:00..15:00   --since=start' },
+    hint: 'a topic or a text   isr<2   --type=CONFIG   --time=14:00..15:00   --since=start' },
   { name: 'Image', command: ['image'], takes: 'one', isWide: true, hasMoment: true,
     hint: 'topics/orders   brokers   --leaderless   @14:05' },
   { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, hasSummary: true,

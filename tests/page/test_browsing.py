@@ -143,10 +143,39 @@ def test_the_open_pane_follows_the_arrow_keys(desk):
 def test_a_bare_word_is_a_topic_or_a_text(desk):
     desk.drop(NODE)
     for words, meaning in [('leader=none', '--grep=leader=none'), ('--grep orders', '--grep=orders'),
-                           ('--utc orders', '--topic=orders'), ("--where 'isr<2 leader=-1'", '--where=isr<2 leader=-1')]:
+                           ('--utc orders', '--topic=orders'), ("--where 'isr<2 leader=-1'", '--where=isr<2 leader=-1'),
+                           ('isr<2 leader=-1', '--where=isr<2 leader=-1'), ('--where=isr<2 leader=-1', '--where=isr<2 leader=-1'),
+                           ('retention.ms=86400000', '--grep=retention.ms=86400000')]:
         wanted = [int(line.split()[0]) for line in kmeta('dump', NODE, meaning).stdout.splitlines()]
         assert offsets_of(desk.view('Records', words)) == wanted[:100]
         assert downloaded(desk) == wanted
+
+
+def test_a_record_must_have_all_words(desk):
+    desk.drop(NODE)
+    wanted = [int(line.split()[0]) for line in kmeta('dump', NODE, '--grep=orders/3').stdout.splitlines() if 'leader' in line]
+    for words in '--grep=orders/3 leader', '--grep=leader orders/3', '--topic=orders/3 leader':
+        assert offsets_of(desk.view('Records', words)) == downloaded(desk) == wanted
+    assert len(wanted) == 3
+    assert desk.view('Records', '--topic=payments orders').status == 'no match'
+    for words in '--grep=isr leader', '--grep=orders leader':
+        assert desk.view('Records', words).messages.startswith('Only one text can be searched')
+
+
+def test_a_download_ignores_words_that_were_not_run(desk):
+    desk.drop(NODE)
+    wanted = offsets_of(desk.view('Records', 'orders'))
+    desk.page.fill('#words', 'payments')
+    assert downloaded(desk) == wanted
+
+
+def test_a_jump_stays_within_the_range(desk):
+    desk.drop(NODE)
+    wanted = offsets_of(desk.view('Records', 'orders --since=600 @1100'))
+    for point in '100', 'start', '10:45:22':
+        assert offsets_of(jump(desk, point)) == downloaded(desk) == wanted
+    assert not offsets_of(jump(desk, '1170'))
+    assert offsets_of(desk.press('Earlier')) == wanted
 
 
 def test_a_record_leads_to_its_topic_and_the_state_after_it(desk):
