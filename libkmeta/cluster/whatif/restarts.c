@@ -16,8 +16,8 @@ struct restarts {
 	struct departure departure;
 	const struct live_voters *live; /* may be NULL */
 	bool is_unclean;                /* for the current topic */
-	bool is_one;                /* the only row is for those that leave */
-	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
+	bool is_one;                    /* the only row is for those that leave */
+	struct kmeta_restart *rows;     /* the brokers as in "departure", then the racks */
 	size_t count;
 	size_t *rack_rows; /* of each broker; 0: it has no rack */
 };
