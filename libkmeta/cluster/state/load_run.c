@@ -126,14 +126,44 @@ enum kmeta_status loader_borrow_lost_names(struct loader *l, const struct logdir
 	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }
 
+/*
+ * Many holes may precede one snapshot, and an empty run has its names already. So an empty stand-in
+ * finds out whether this run ends in a hole too, which spares a load. END: it does not.
+ */
+static enum kmeta_status begin_between_holes(struct loader *l, const char *path, int64_t offset)
+{
+	struct rewind_request request = { .first_offset = offset };
+	enum kmeta_status status;
+
+	if (!l->previous || !l->previous->rewound.is_empty_run ||
+	    l->previous->rewound.complete.end_offset <= offset ||
+	    !(l->options.flags & KMETA_LOAD_REWIND))
+		return KMETA_END;
+	if (loader_start_over(l) != KMETA_OK)
+		return KMETA_FAILED;
+	l->image->moment = l->previous->rewound.complete;
+	l->image->past_zookeeper = l->previous->past_zookeeper;
+	l->snapshot = "";
+	status = try_rewind(l, path, &request);
+	if (status == KMETA_FAILED)
+		return status;
+	if (status == KMETA_OK || request.renewal)
+		return partial_lend_names(l->previous, l->image) ? KMETA_END
+		                                                 : finding_memory(l->why);
+	l->obstacle = *l->why;
+	return begin_empty(l, &request);
+}
+
 enum kmeta_status loader_begin_run(struct loader *l, const struct logdir *dir, const char *path,
                                    int64_t offset)
 {
 	const bool is_later = l->point.kind == KMETA_POINT_OFFSET && l->point.value > offset;
 	struct rewind_request request = { .first_offset = offset };
-	enum kmeta_status status =
-		loader_next_snapshot(l, dir, is_later ? offset_after(l->point.value) : offset);
+	enum kmeta_status status = begin_between_holes(l, path, offset);
 
+	if (status != KMETA_END)
+		return status;
+	status = loader_next_snapshot(l, dir, is_later ? offset_after(l->point.value) : offset);
 	l->obstacle.code = KMETA_SOUND;
 	if (status == KMETA_END)
 		image_discard(&l->image);

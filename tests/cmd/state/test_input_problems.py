@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 from kit import made
-from kit.batches import METADATA, TIME, batch
-from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
+from kit.batches import METADATA, TIME, batch, batches
+from kit.commands import BIN, TESTDATA, environment, kmeta, kmeta_json, run
 
 CASES = TESTDATA / 'cases'
 UPGRADED = CASES / 'upgrade-and-crash/node'
@@ -66,6 +66,22 @@ def test_the_elections_on_both_sides_of_a_hole_are_found(corrupt, resumed):
     assert summary['historyFrom'] == resumed
     assert (f', history from @{resumed}\n' in kmeta('image', '--problems', 'node').stdout) == bool(resumed)
     assert '(unclean-election)' in kmeta('report', '--summary', 'node', statuses=None).stdout
+
+
+@pytest.mark.skipif(not shutil.which('strace'), reason='strace is not installed')
+def test_many_holes_do_not_load_the_next_snapshot_again():
+    def snapshot_reads(*corrupt):
+        shutil.rmtree('node', ignore_errors=True)
+        write_elections([19])
+        segment = Path('node', METADATA, f'{0:020}.log')
+        segment.write_bytes(b''.join(each.data[:-1] + b'\xff' if each.offset in corrupt else each.data
+                                     for each in list(batches(segment.parent))))
+        traced = run('strace', '-f', '-e', 'trace=openat', BIN / 'kmeta-image', '--problems', '-v', 'node',
+                     env=environment(ASAN_OPTIONS='detect_leaks=0'))
+        assert 'topics/orders/0  broker 2 was elected' in traced.stdout
+        return traced.stderr.count('.checkpoint"')
+
+    assert snapshot_reads(11, 13, 15, 17) == snapshot_reads(11, 17)
 
 
 def test_an_old_corrupt_batch_does_not_hide_an_unclean_election():
