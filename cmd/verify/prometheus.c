@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/log/log_walk.h"
 #include "core/record/decode.h"
@@ -217,10 +218,12 @@ static void look_at_checkpoint(struct metered *m)
 /* An empty segment has no batch that shows the end, as after a node has fetched a snapshot. */
 static int64_t metered_end(struct input *in, const struct kmeta_verify_totals *totals)
 {
+	const int64_t seen = totals->last_offset < 0 ? -1 : offset_after(totals->last_offset);
+
 	if (in->window.until.kind == KMETA_POINT_END && in->extent.is_directory &&
-	    (totals->last_offset < 0 || (input_end(in) && in->extent.ends_in_empty_segment)))
-		return input_latest(in).offset;
-	return totals->last_offset < 0 ? -1 : offset_after(totals->last_offset);
+	    (seen < 0 || (input_end(in) && in->extent.ends_in_empty_segment)))
+		return MAX(seen, input_latest(in).offset);
+	return seen;
 }
 
 /* Returns the result for an input, which has samples from now on. */

@@ -18,3 +18,8 @@ def test_log_ends_at_the_fetched_snapshot(has_old_segment):
         shutil.copy(file, Path('node', METADATA))
     assert kmeta_json('image', 'node')[0]['endOffset'] == 580
     assert 'kmeta_log_end_offset{log="node"} 580\n' in kmeta('verify', '-o', 'prometheus', 'node', statuses=None).stdout
+
+
+def test_log_does_not_end_before_its_valid_records():
+    log = TESTDATA / 'faults/offset-overflow'
+    assert f'kmeta_log_end_offset{{log="{log}"}} 1\n' in kmeta('verify', '-o', 'prometheus', log, statuses=(1,)).stdout
