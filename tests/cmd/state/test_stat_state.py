@@ -5,7 +5,7 @@ from pathlib import Path
 
 from kit import made
 from kit.aging import age, write_logs
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, batch, batches
 from kit.commands import TESTDATA, kmeta, kmeta_json
 
 MIGRATION = TESTDATA / 'real/zk-migration-3.6/final/node-3000'
@@ -43,3 +43,9 @@ def test_version_after_a_hole_is_that_of_the_next_snapshot():
     assert kmeta_json('stat', 'aged', statuses=(2,))[0]['metadataVersion'] == 8
     shutil.move(next(Path('aged', METADATA).glob('*.checkpoint')), 'gone')
     assert kmeta_json('stat', 'aged', statuses=(2,))[0]['metadataVersion'] is None
+
+
+def test_first_screen_has_the_same_word_for_the_migration():
+    made.write_metadata(Path('node'), f'{0:020}.log', batch([made.feature('metadata.version', 14), b'\x01\x15\x00\x04\x00']))
+    assert kmeta_json('stat', 'node')[0]['zkMigration']['state'] == 'zk'
+    assert 'ZooKeeper: zk\n' in kmeta('info', 'node', statuses=None).stdout
