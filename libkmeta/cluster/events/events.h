@@ -30,8 +30,8 @@ void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *f
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
 /*
- * Call this before the first event. If the story passes over all that problems_of_input() would replay,
- * its state is then watched, which spares that replay. False: out of memory.
+ * Call this before the first event. The state is then watched if problems_of_input() could not replay
+ * its past: that of a pipe, of several nodes, or of a partial state. False: out of memory.
  */
 KMETA_CHECKED bool story_watch_problems(struct kmeta_story *story);
 

@@ -133,3 +133,16 @@ def test_a_report_counts_the_bytes_of_a_batch_once():
     made.write_metadata(Path('node'), f'{0:020}.log', batch([made.feature('metadata.version', 20), made.broker(1, False),
                                                               *[made.NO_OP] * 3000]))
     assert re.search(r'Problems at the end\s+none', kmeta('report', 'node').stdout)
+
+
+@pytest.mark.parametrize('node', [UPGRADED, CASES / 'ghost-config-by-kafka', CASES / 'summary-hides-unclean-election/node'])
+def test_a_report_has_the_problems_of_the_next_start(node):
+    def named(*command):
+        return set(re.findall(r'(error|warning|note): \S+ \(([a-z-]+)\)', kmeta(*command, node).stdout))
+
+    assert named('report', '--summary') == named('image', '--problems') != set()
+
+
+def test_a_report_of_a_pipe_finds_an_unclean_election():
+    log = (SNAPSHOT / METADATA / f'{0:020}.log').read_bytes()
+    assert b'(unclean-election)' in kmeta('report', '--summary', '-', input=log, text=False).stdout
