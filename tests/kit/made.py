@@ -2,7 +2,6 @@
 """made.py: the records and files of log directories, for tests that make up whole clusters."""
 import base64
 import json
-import json
 import struct
 
 from kit.batches import CONTROL, METADATA, TIME, batch, compact, crc32c, unsigned

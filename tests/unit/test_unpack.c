@@ -29,8 +29,8 @@ TestSuite(unpack, .timeout = 20, .init = enter_top, .fini = remove_top);
 
 static bool shell(const char *command)
 {
-	return system(command) ==
-	       0; /* NOLINT(cert-env33-c): tar makes the archives, as for users */
+	/* NOLINTNEXTLINE(bugprone-command-processor): tar makes the archives, as for users */
+	return system(command) == 0;
 }
 
 /* Packs a real broker, after a command has changed it. */

@@ -434,11 +434,13 @@ static bool take_json_head(struct json_head *head, const json_t *object)
 	    (uint64_t)json_integer_value(version) > INT16_MAX)
 		return false;
 	*head = (struct json_head){ .frame = 1, .version = (int)json_integer_value(version) };
+	/* NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion): five digits cannot overflow */
 	if (sscanf(error, "unknown frame version %5d", &head->frame) == 1 && head->frame < 0)
 		return false;
 	head->is_control = type_of_json_name(true, name) >= 0 || strstr(error, "unknown control");
 	if (sscanf(name, "UNKNOWN(%5d)", &head->type) != 1)
 		head->type = type_of_json_name(head->is_control, name);
+	/* NOLINTEND(bugprone-unchecked-string-to-number-conversion) */
 	return head->type >= 0 && head->type <= INT16_MAX;
 }
 

@@ -19,7 +19,8 @@ def lose_segment(offset):
 @pytest.mark.parametrize('option', ['--offset=600..', '--since=600', '--offset=400..'])
 def test_range_within_the_log_has_no_note_about_earlier_changes(option):
     lose_segment(0)
-    assert 'the history starts at offset 310' in kmeta('history', 'node', 'orders').stderr
+    said = kmeta('history', 'node', 'orders').stderr
+    assert 'the history starts at offset 310' in said and 'some values are unknown' in said
     done = kmeta('history', option, 'node', 'orders')
     assert done.stdout
     assert not [line for line in done.stderr.splitlines() if 'some values are unknown' not in line]
