@@ -150,7 +150,8 @@ def test_server_logs(line):
 
 
 @pytest.mark.parametrize('query', ['?access_token=', '?realm=a&client_secret=', '?API-Key=', '?sv=1&sig=', '?X-Amz-Signature=',
-                                   '?access%5Ftoken=', '?auth[token]=', '#id_token=', ';password=', '?to=https://idp/b?code='])
+                                   '?access%5Ftoken=', '?auth[token]=', '#id_token=', ';password=', '?to=https://idp/b?code=',
+                                   ';jsessionid=', '?passcode='])
 def test_a_url_with_a_secret_parameter_is_hidden(query):
     write_node(made.config(4, '2', URL, f'https://idp/jwks{query}{SECRET}'))
     for words in (('dump', 'node'), ('dump', '--json', 'node'), ('dump', '-o', 'kafka', 'node'), ('configs', 'node'),
