@@ -58,6 +58,71 @@ static bool hash_value(uint64_t *hash, sqlite3_value *value)
 	return copy != NULL;
 }
 
+static bool is_key_term(const struct index_term *term)
+{
+	return term->role == INDEX_KEY || term->role == INDEX_LIST;
+}
+
+/* Combines each of the keys with a value, and adds the new ones to "to". DONE: it cannot be a key. */
+static int extend_keys(struct sql_keys *to, const struct sql_keys *keys, sqlite3_value *value)
+{
+	/* Compared with a text, it is rounded, and so may equal one that spells another number. */
+	if (sqlite3_value_type(value) == SQLITE_FLOAT || to->count + keys->count > SQL_KEYS)
+		return SQLITE_DONE;
+	for (size_t i = 0; i < keys->count; i++) {
+		size_t same = 0;
+
+		to->at[to->count] = keys->at[i];
+		if (!hash_value(&to->at[to->count], value))
+			return SQLITE_NOMEM;
+		while (to->at[same] >> 1 != to->at[to->count] >> 1)
+			same++;
+		to->count += same == to->count;
+	}
+	return SQLITE_OK;
+}
+
+static int extend_keys_by_list(struct sql_keys *to, const struct sql_keys *keys,
+                               sqlite3_value *list)
+{
+	sqlite3_value *value;
+	int code = sqlite3_vtab_in_first(list, &value);
+
+	for (; code == SQLITE_OK; code = sqlite3_vtab_in_next(list, &value))
+		if ((code = extend_keys(to, keys, value)) != SQLITE_OK)
+			return code;
+	return code == SQLITE_DONE ? SQLITE_OK : code;
+}
+
+/* Drops the terms that cannot be keys, such as a long list, and leaves them to SQLite. DONE: all are. */
+static int take_keys_of_plan(struct sql_keys *keys, struct index_plan *plan)
+{
+	size_t kept = 0;
+	bool has_key = false;
+
+	keys->at[0] = 0;
+	keys->count = 1;
+	for (size_t i = 0; i < plan->count; i++) {
+		const struct index_term term = plan->terms[i];
+		struct sql_keys more = {};
+		const int code = term.role == INDEX_KEY ? extend_keys(&more, keys, term.value)
+		                 : term.role == INDEX_LIST
+		                         ? extend_keys_by_list(&more, keys, term.value)
+		                         : SQLITE_OK;
+
+		if (code == SQLITE_DONE)
+			continue;
+		if (code != SQLITE_OK)
+			return code;
+		if (is_key_term(&term))
+			*keys = more;
+		has_key |= is_key_term(&term);
+		plan->terms[kept++] = term;
+	}
+	plan->count = kept;
+	return has_key ? SQLITE_OK : SQLITE_DONE;
+}
+
 static int by_index_hash(const void *left, const void *right)
 {
 	const struct index_row *a = left, *b = right;
@@ -88,7 +153,7 @@ static void put_index_query(sqlite3_str *query, const struct sql_index *x,
 		const struct index_term *term = &plan->terms[i];
 
 		sqlite3_str_appendf(query, " AND \"%w\" ", sqlite3_column_name(all, term->column));
-		if (term->role == INDEX_KEY)
+		if (is_key_term(term))
 			sqlite3_str_appendall(query, "IS NOT NULL");
 		else
 			sqlite3_str_appendf(query, "%c= ?%d", term->role,
@@ -120,7 +185,7 @@ static int prepare_rows(sqlite3_stmt **rows, struct sql_index *x, const struct i
 		if (c->arguments[i])
 			code = sqlite3_bind_value(*rows, i + 1, c->arguments[i]);
 	for (size_t i = 0; code == SQLITE_OK && i < plan->count; i++)
-		if (plan->terms[i].role != INDEX_KEY)
+		if (!is_key_term(&plan->terms[i]))
 			code = sqlite3_bind_value(*rows, SQL_ARGUMENTS + 1 + (int)i,
 			                          plan->terms[i].value);
 	return code;
@@ -151,7 +216,7 @@ static bool add_index_row(struct sql_index *x, const struct index_plan *plan, sq
 	uint64_t hash = 0;
 
 	for (size_t i = 0; i < plan->count; i++)
-		if (plan->terms[i].role == INDEX_KEY &&
+		if (is_key_term(&plan->terms[i]) &&
 		    !hash_value(&hash, sqlite3_column_value(rows, plan->terms[i].column + 1)))
 			return false;
 	row.hash = (int64_t)(hash >> 1);
@@ -212,7 +277,9 @@ static void put_index_name(struct kmeta_buffer *name, const struct sql_cursor *c
 		if (c->arguments[i])
 			add_cell(name, c->arguments[i]);
 	for (size_t i = 0; i < plan->count; i++)
-		if (plan->terms[i].role != INDEX_KEY)
+		if (is_key_term(&plan->terms[i]))
+			buffer_char(name, (char)plan->terms[i].column);
+		else
 			add_cell(name, plan->terms[i].value);
 }
 
@@ -229,20 +296,13 @@ static int want_index(struct sql_cursor *c)
 	return x->name.failed ? SQLITE_NOMEM : SQLITE_OK;
 }
 
-int sql_index_find(struct sql_cursor *c, const struct index_plan *plan)
+int sql_index_find(struct sql_cursor *c, struct index_plan *plan)
 {
 	struct sql_index *x = c->sql->indexes;
-	uint64_t hash = 0;
-	int code;
+	int code = take_keys_of_plan(&c->keys, plan);
 
-	for (const struct index_term *term = plan->terms; term < plan->terms + plan->count;
-	     term++) {
-		/* Compared with a text, it is rounded, and so may equal one that spells another number. */
-		if (term->role == INDEX_KEY && sqlite3_value_type(term->value) == SQLITE_FLOAT)
-			return SQLITE_OK;
-		if (term->role == INDEX_KEY && !hash_value(&hash, term->value))
-			return SQLITE_NOMEM;
-	}
+	if (code != SQLITE_OK)
+		return code == SQLITE_DONE ? SQLITE_OK : code;
 	put_index_name(&c->scratch, c, plan);
 	if (c->scratch.failed)
 		return SQLITE_NOMEM;
@@ -254,10 +314,22 @@ int sql_index_find(struct sql_cursor *c, const struct index_plan *plan)
 	if (x->stage != INDEX_MADE)
 		return code;
 	c->index = x;
-	c->index_row = COUNT_UP_TO(x->rows, x->count, hash, (int64_t)(hash >> 1) - 1);
-	c->index_end = COUNT_UP_TO(x->rows, x->count, hash, (int64_t)(hash >> 1));
-	c->is_at_end = c->index_row == c->index_end;
+	c->index_row = c->index_end = 0;
+	sql_index_settle(c);
 	return SQLITE_OK;
+}
+
+void sql_index_settle(struct sql_cursor *c)
+{
+	const struct sql_index *x = c->index;
+
+	while (c->index_row == c->index_end && c->keys.count) {
+		const int64_t key = (int64_t)(c->keys.at[--c->keys.count] >> 1);
+
+		c->index_row = COUNT_UP_TO(x->rows, x->count, hash, key - 1);
+		c->index_end = COUNT_UP_TO(x->rows, x->count, hash, key);
+	}
+	c->is_at_end = c->index_row == c->index_end;
 }
 
 /* ---- rows ---- */

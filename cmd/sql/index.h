@@ -5,10 +5,13 @@
 
 #include "sql.h"
 
-enum { INDEX_KEY = 'k', INDEX_TERMS = 16 };
+enum { INDEX_KEY = 'k', INDEX_LIST = 'l', INDEX_TERMS = 16 };
 
 struct index_term {
-	/* INDEX_KEY, or how a literal limits the rows to keep: '=', or '<' and '>' with the bound included. */
+	/*
+	 * INDEX_KEY, INDEX_LIST for the keys of an IN, or how a literal limits the rows to keep: '=', or '<'
+	 * and '>' with the bound included.
+	 */
 	char role;
 	int column;
 	sqlite3_value *value;
@@ -26,7 +29,10 @@ struct index_plan {
  * Sets the cursor to the rows that may have the plan's keys. Leaves its index NULL if the table has to be
  * scanned instead, as it has the first time.
  */
-int sql_index_find(struct sql_cursor *c, const struct index_plan *plan);
+int sql_index_find(struct sql_cursor *c, struct index_plan *plan);
+
+/* If the cursor has passed the rows of a key, moves it to those of the next one, or to the end. */
+void sql_index_settle(struct sql_cursor *c);
 
 void sql_index_put_column(const struct sql_cursor *c, sqlite3_context *result, int column);
 sqlite3_int64 sql_index_rowid(const struct sql_cursor *c);

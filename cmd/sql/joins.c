@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * joins.c: the module around each table, which spares a join one scan for each outer row. SQLite builds
- * no index on a virtual table, so the second scan with a condition "column = value" makes one.
+ * no index on a virtual table, so the second scan with "column = value" or "column IN (...)" makes one.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -43,9 +43,10 @@ static char role_of(sqlite3_index_info *info, int i, int columns)
 	const struct sqlite3_index_constraint *c = &info->aConstraint[i];
 	sqlite3_value *literal;
 
-	if (!c->usable || c->iColumn < 0 || c->iColumn >= columns || !sql_is_binary(info, i) ||
-	    sqlite3_vtab_in(info, i, -1))
+	if (!c->usable || c->iColumn < 0 || c->iColumn >= columns || !sql_is_binary(info, i))
 		return 0;
+	if (sqlite3_vtab_in(info, i, -1))
+		return INDEX_LIST;
 	if (sqlite3_vtab_rhs_value(info, i, &literal) != SQLITE_OK)
 		return c->op == SQLITE_INDEX_CONSTRAINT_EQ ? INDEX_KEY : 0;
 	if (!info->aConstraintUsage[i].argvIndex)
@@ -56,10 +57,12 @@ static char role_of(sqlite3_index_info *info, int i, int columns)
 	                                                                                  : '<';
 }
 
+/* A list may have only constants, so it is not worth giving up the table's own order. */
 static bool has_key(sqlite3_index_info *info, int columns)
 {
 	for (int i = 0; i < info->nConstraint; i++)
-		if (role_of(info, i, columns) == INDEX_KEY)
+		if (role_of(info, i, columns) == INDEX_KEY ||
+		    (role_of(info, i, columns) == INDEX_LIST && !info->orderByConsumed))
 			return true;
 	return false;
 }
@@ -81,6 +84,9 @@ static int plan_index(sqlite3_index_info *info, int columns)
 			continue;
 		if (!usage->argvIndex)
 			usage->argvIndex = ++values;
+		/* With all values at once, a list of constants causes a single scan, and no index. */
+		if (role == INDEX_LIST)
+			sqlite3_vtab_in(info, i, 1);
 		buffer_format(&plan, "%c%d,%d", role, info->aConstraint[i].iColumn,
 		              usage->argvIndex - 1);
 	}
@@ -165,7 +171,8 @@ static int joins_next(sqlite3_vtab_cursor *cursor)
 
 	if (!c->index)
 		return inner_of(cursor->pVtab)->xNext(cursor);
-	c->is_at_end = ++c->index_row == c->index_end;
+	c->index_row++;
+	sql_index_settle(c);
 	return SQLITE_OK;
 }
 

@@ -31,6 +31,14 @@ struct sql {
 
 enum { SQL_ARGUMENTS = 3 };
 
+/* The hashes of all keys that a scan asks for. IN makes several. */
+constexpr size_t SQL_KEYS = 64;
+
+struct sql_keys {
+	uint64_t at[SQL_KEYS];
+	size_t count;
+};
+
 /* The first member of all tables, and below that of all cursors. */
 struct sql_table {
 	sqlite3_vtab base;
@@ -50,6 +58,7 @@ struct sql_cursor {
 	struct kmeta_buffer scratch;
 	const struct sql_index *index; /* has the rows of this scan; NULL: the table has */
 	size_t index_row, index_end;
+	struct sql_keys keys; /* whose rows follow those */
 };
 
 /* The data of a registered module. */

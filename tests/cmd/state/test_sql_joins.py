@@ -29,6 +29,15 @@ JOINS = [
     "SELECT b.broker, r.offset FROM {brokers} b CROSS JOIN {records} r USING (broker) WHERE r.type = 'REGISTER_BROKER_RECORD'",
     'SELECT topic, (SELECT offset FROM {records} r WHERE r.topic = t.topic ORDER BY offset DESC LIMIT 1) FROM {topics} t',
     'SELECT r.offset, h.offset FROM {records} r CROSS JOIN {history} h USING (offset)',
+    "SELECT topic FROM {topics} t WHERE NOT EXISTS (SELECT 1 FROM {acls} a WHERE a.resource_name IN (t.topic, 'x'))",
+    "SELECT t.topic, c.name FROM {topics} t LEFT JOIN {configs} c ON c.resource = t.topic OR c.resource = ''",
+    "SELECT p.topic, b.rack FROM {partitions} p CROSS JOIN {brokers} b"
+    " ON b.broker IN (p.replicas ->> 0, '0' || (p.replicas ->> 0), NULL, 12)",
+    'SELECT p.topic, b.rack FROM {partitions} p CROSS JOIN {brokers} b ON b.broker IN (p.replicas ->> 0, p.partition * 1.0)',
+    'SELECT p.topic, b.rack FROM {partitions} p CROSS JOIN {brokers} b ON b.broker IN (SELECT value FROM json_each(p.replicas))',
+    "SELECT t.topic, r.offset FROM {topics} t CROSS JOIN {records} r ON r.topic IN (t.topic, 'orders') AND r.partition IN (0, 1)",
+    'SELECT t.topic, h.offset FROM {topics} t CROSS JOIN {history} h USING (topic)'
+    ' WHERE h.offset IN (SELECT offset FROM {records})',
 ]
 
 
@@ -68,7 +77,8 @@ def extension():
     return database
 
 
-def test_the_inner_table_is_read_twice_at_most(extension):
+@pytest.mark.parametrize('condition', ['r.topic = t.topic', "r.topic IN (t.topic, 'x')", "r.topic = t.topic OR r.topic = 'x'"])
+def test_the_inner_table_is_read_twice_at_most(extension, condition):
     shutil.copytree(NODE, 'node')
     seen = []
 
@@ -79,7 +89,7 @@ def test_the_inner_table_is_read_twice_at_most(extension):
         return topic
 
     extension.create_function('watched', 1, remove_the_log)
-    count = "SELECT count(*) FROM kmeta_records('node') r WHERE r.topic = t.topic"
+    count = f"SELECT count(*) FROM kmeta_records('node') r WHERE {condition}"
     found = extension.execute(f"SELECT watched(topic), ({count}) FROM kmeta_topics('node') t").fetchall()
     assert len(found) == 44 and all(records for _, records in found)
 
