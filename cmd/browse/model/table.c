@@ -90,7 +90,7 @@ bool table_choose(struct entity_table *t, struct table_terms *terms, struct job 
 	                          : NULL;
 	size_t count = list_matching_rows(t, terms, order, job);
 
-	if (table_terms_use_patterns(terms, count))
+	if (table_terms_use_patterns(terms, t->kind, count))
 		count = list_matching_rows(t, terms, order, job);
 	table_terms_forget(terms);
 	if (!order || job_should_stop(job)) {
@@ -398,7 +398,8 @@ void table_look(struct entity_table *t, struct table_search *search, struct job 
 		look_through_rows(t, search, &terms, job);
 	else
 		search->is_refused = finding_memory(&search->why) != KMETA_OK;
-	if (!search->found && !search->is_refused && table_terms_use_patterns(&terms, false))
+	if (!search->found && !search->is_refused &&
+	    table_terms_use_patterns(&terms, t->kind, false))
 		look_through_rows(t, search, &terms, job);
 	table_terms_release(&terms);
 }

@@ -41,7 +41,8 @@ void table_terms_forget(struct table_terms *terms);
  * After a pass through all rows: also reads words as a search does, until table_terms_forget(). These are
  * the negated words that met no row, and the others if no row matched. False: there are none.
  */
-bool table_terms_use_patterns(struct table_terms *terms, bool has_matched);
+bool table_terms_use_patterns(struct table_terms *terms, enum kmeta_entity_kind kind,
+                              bool has_matched);
 
 /* After a pass through all rows: appends what a person who typed the terms may have meant, if anything. */
 void table_terms_hint(const struct table_terms *terms, const struct entity_table *table,

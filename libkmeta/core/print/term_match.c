@@ -11,6 +11,7 @@
 #include "core/base/chars.h"
 #include "core/base/wire.h"
 #include "core/print/terms.h"
+#include "core/select/entity_words.h"
 #include "core/select/filter.h"
 
 const char *term_string(struct kmeta_buffer *text)
@@ -43,6 +44,17 @@ int term_flag(const char *word)
 	if (!strcasecmp(word, "yes") || !strcasecmp(word, "true"))
 		return 1;
 	return !strcasecmp(word, "no") || !strcasecmp(word, "false") ? 0 : -1;
+}
+
+size_t term_fold_code(char *word)
+{
+	size_t size = 0;
+
+	for (const char *at = word; *at; at++)
+		if (*at != '-' && *at != '_')
+			word[size++] = *at >= 'A' && *at <= 'Z' ? (char)(*at | 0x20) : *at;
+	word[size] = '\0';
+	return size;
 }
 
 /* ---- printed lines ---- */
@@ -155,8 +167,20 @@ static bool is_in_list(const struct operand *list, const struct term_value *valu
 	return false;
 }
 
+/* Kafka stores the value of a config as it was typed, and reads a boolean in any case. */
+static bool is_same_boolean(const struct term *term, const char *text, const char *word)
+{
+	const size_t size = strlen(word);
+
+	text += strspn(text, " ");
+	return (!strcasecmp(word, "true") || !strcasecmp(word, "false")) &&
+	       (!strcmp(term->name, "value") || strchr(term->name, '.')) &&
+	       !strncasecmp(text, word, size) && !text[size + strspn(text + size, " ")];
+}
+
 /* A text such as 1.10 equals only itself, but may be in a range. */
-static bool has_value(const struct operand *operand, const struct term_value *value)
+static bool has_value(const struct term *term, const struct operand *operand,
+                      const struct term_value *value)
 {
 	long double number;
 
@@ -170,15 +194,18 @@ static bool has_value(const struct operand *operand, const struct term_value *va
 	if (operand->kind == VALUE_TEXT && value->is_range && value->first < value->last &&
 	    term_number(kmeta_buffer_bytes(operand->text), &number) && is_in_range(value, number))
 		return true;
-	/* The word for a code, such as read, has no case of its own. */
-	return !fnmatch(value->glob, term_string(operand->text),
+	if (operand->is_of_acl && !term->is_code && entity_word_is_acl_wildcard(value->glob))
+		return bytes_are(kmeta_buffer_bytes(operand->text), value->glob);
+	/* The word for a number, such as none, has no case of its own. */
+	return is_same_boolean(term, term_string(operand->text), value->glob) ||
+	       !fnmatch(value->glob, term_string(operand->text),
 	                operand->kind == VALUE_NUMBER ? FNM_CASEFOLD : 0);
 }
 
 static bool has_any_value(const struct term *term, const struct operand *operand)
 {
 	FOR_EACH_IN (const struct term_value, value, &term->values)
-		if (has_value(operand, value))
+		if (has_value(term, operand, value))
 			return true;
 	return false;
 }
@@ -213,7 +240,8 @@ static bool is_equal(const struct term *term, const struct operand *operand)
 			return false;
 	}
 	/* A value may be typed as a line shows it, even with commas. */
-	if (bytes_are(text, term->text) || bytes_are(unquoted, term->text) ||
+	if (((!term->quoted_list || term->values.count == 1) &&
+	     (bytes_are(text, term->text) || bytes_are(unquoted, term->text))) ||
 	    has_any_value(term, operand))
 		return true;
 	if (unquoted.size == text.size)
@@ -264,6 +292,8 @@ static bool is_in_order(const struct term *term, const struct operand *operand,
 
 bool term_holds(const struct term *term, const struct operand *operand, const struct operand *other)
 {
+	if (term->is_code && !other && isalpha((unsigned char)*term_string(operand->text)))
+		operand->text->size = term_fold_code(operand->text->at);
 	if (term->compare == TERM_HAS)
 		return term_contains(term_string(operand->text), term->text);
 	if (term->compare != TERM_IS)
@@ -305,6 +335,9 @@ static struct operand operand_of_field(const struct kmeta_fields *fields,
 	const enum kmeta_kind kind = field->schema->kind;
 	struct operand operand = { .kind = VALUE_TEXT,
 		                   .is_flag = is_flag_field(field),
+		                   .is_of_acl = !fields->schema->control &&
+		                                fields->schema->type ==
+		                                        KMETA_ACCESS_CONTROL_ENTRY_RECORD,
 		                   .text = text };
 
 	text->size = 0;

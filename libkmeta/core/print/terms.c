@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <math.h>
 #include <stdckdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -12,6 +13,7 @@
 #include "core/base/clock.h"
 #include "core/base/finding.h"
 #include "core/base/typed.h"
+#include "core/print/text_words.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"
 
@@ -46,9 +48,22 @@ static const char *end_of_quoted(const char *text, const char *at)
 	               : NULL;
 }
 
+/* Returns the size of the name before an operator, or 0. The parts of CN=a, OU=b have capitals. */
+static size_t size_of_term_name(const char *text)
+{
+	size_t size = 0;
+
+	while (isalnum((unsigned char)text[size]) || (text[size] && strchr("._-", text[size])))
+		size++;
+	for (size_t i = 0; i < COUNT(signs) && *text >= 'a' && *text <= 'z'; i++)
+		if (text_starts_with(text + size, signs[i].sign))
+			return size;
+	return 0;
+}
+
 /*
  * Appends the term at the start of a text, and returns its end. A blank after a comma continues a
- * list, and in a table also a text.
+ * list, and in a table also a text, unless another term follows.
  */
 static const char *cut_term(enum kmeta_entity_kind kind, const char *text, struct kmeta_buffer *out)
 {
@@ -60,6 +75,9 @@ static const char *cut_term(enum kmeta_entity_kind kind, const char *text, struc
 
 		if (!*at || *at == ' ')
 			return at;
+		if (text_starts_with(at, ", ") && !is_grep && size_of_term_name(text) &&
+		    size_of_term_name(at + 1 + strspn(at + 1, " ")))
+			return at + 1;
 		for (; end && at < end; at++) {
 			at += at[0] == '\\' && at[1] == ' ' && at[-1] != '\\';
 			buffer_char(out, *at);
@@ -97,9 +115,20 @@ static bool split_term(struct term *term)
 
 bool term_set_text(struct term *term, struct kmeta_buffer *text)
 {
+	string_replace(&term->quoted_list, nullptr);
 	string_replace(&term->own_text, buffer_detach(text));
 	term->text = term->own_text ? term->own_text : "";
 	return term->own_text;
+}
+
+static void put_quoted_value(struct kmeta_buffer *list, const char *at, const char *end)
+{
+	for (; at < end; at++) {
+		if (*at == '\\' || *at == ',')
+			buffer_char(list, '\\');
+		at += *at == '\\';
+		buffer_char(list, *at);
+	}
 }
 
 /* Takes the quotes off each value. An empty text keeps them, as lines print it. False: out of memory. */
@@ -107,7 +136,8 @@ static bool unquote_values(struct term *term)
 {
 	const bool is_list =
 		term->compare == TERM_IS && *term->text != '[' && strcmp(term->name, "grep") != 0;
-	struct kmeta_buffer plain = { 0 };
+	struct kmeta_buffer plain = { 0 }, list = { 0 };
+	bool has_room;
 
 	for (const char *at = term->text; *at; at++) {
 		const char *end = at == term->text || (is_list && at[-1] == ',')
@@ -116,12 +146,19 @@ static bool unquote_values(struct term *term)
 
 		if (end && end > at + 1 && (!end[1] || (is_list && end[1] == ','))) {
 			buffer_add(&plain, at + 1, (size_t)(end - at) - 1);
+			put_quoted_value(&list, at + 1, end);
 			at = end;
 		} else {
 			buffer_char(&plain, *at);
+			buffer_char(&list, *at);
 		}
 	}
-	return term_set_text(term, &plain);
+	has_room = term_set_text(term, &plain) && !list.failed;
+	if (has_room && list.size > strlen(term->text))
+		has_room = (term->quoted_list = buffer_detach(&list));
+	else
+		kmeta_buffer_release(&list);
+	return has_room;
 }
 
 static void term_release(struct term *term)
@@ -134,6 +171,7 @@ static void term_release(struct term *term)
 	free(term->name);
 	free(term->typed);
 	free(term->own_text);
+	free(term->quoted_list);
 }
 
 /* ---- "and" and "or", which are words only when they stand alone ---- */
@@ -344,13 +382,48 @@ static bool add_value(struct term *term, unsigned types, const char **rest)
 	if (!value.glob)
 		return false;
 	value.is_range = parse_numbers(&value) || (types & TYPE_TIME && parse_times(&value));
+	if (term->is_code && !value.is_range && strcmp(value.glob, "-") != 0 &&
+	    !strchr(value.glob, '['))
+		term_fold_code(value.glob);
 	if (ARRAY_APPEND(term->values.at, term->values.count, term->values.capacity, value))
 		return true;
 	free(value.glob);
 	return false;
 }
 
-static bool value_fits(const struct term_value *value, unsigned types)
+static bool is_known_code(const char *field, const char *folded)
+{
+	for (size_t i = 0; text_word_at(field, i); i++) {
+		char word[32];
+
+		snprintf(word, sizeof(word), "%s", text_word_at(field, i));
+		term_fold_code(word);
+		if (!strcmp(word, folded))
+			return true;
+	}
+	return false;
+}
+
+static bool refuse_code_word(const struct term *term, unsigned types, struct kmeta_finding *why)
+{
+	struct kmeta_buffer reason = {};
+	const char *word;
+
+	buffer_text(&reason, types & TYPE_FLAG ? "expected true, false" : "expected a number");
+	for (size_t i = 0; (word = text_word_at(term->field, i)); i++) {
+		size_t first = 0;
+
+		while (strcmp(text_word_at(term->field, first), word) != 0)
+			first++;
+		if (first == i)
+			buffer_format(&reason, ", %s", word);
+	}
+	term_refuse(term, buffer_string(&reason), why);
+	kmeta_buffer_release(&reason);
+	return false;
+}
+
+static bool value_fits(const struct term *term, const struct term_value *value, unsigned types)
 {
 	const char *glob = value->glob;
 
@@ -359,19 +432,24 @@ static bool value_fits(const struct term_value *value, unsigned types)
 		return true;
 	if (types & TYPE_FLAG && (term_flag(glob) >= 0 || !strcmp(glob, "0") || !strcmp(glob, "1")))
 		return true;
-	return types & (TYPE_NUMBER | TYPE_TIME) && value->is_range;
+	return (types & (TYPE_NUMBER | TYPE_TIME | TYPE_CODE) && value->is_range) ||
+	       (term->is_code && is_known_code(term->field, glob));
 }
 
 static bool check_values(const struct term *term, unsigned types, struct kmeta_finding *why)
 {
 	FOR_EACH_IN (const struct term_value, value, &term->values)
-		if (!value_fits(value, types))
-			return term_refuse(term,
-			                   types & TYPE_FLAG ? "expected yes, no, true or false"
-			                   : types & TYPE_TIME
-			                           ? "expected a time or a range A..B"
-			                           : "expected a number, a range A..B or none",
-			                   why);
+		if (!value_fits(term, value, types))
+			return term->is_code
+			               ? refuse_code_word(term, types, why)
+			               : term_refuse(
+						 term,
+						 types & TYPE_FLAG
+							 ? "expected yes, no, true or false"
+						 : types & TYPE_TIME
+							 ? "expected a time or a range A..B"
+							 : "expected a number, a range A..B or none",
+						 why);
 	return true;
 }
 
@@ -403,9 +481,15 @@ bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *w
 {
 	if (!has_operand(term, why))
 		return false;
+	term->is_code = types & TYPE_CODE;
+	if (term->compare == TERM_HAS && term->is_code)
+		term_fold_code(term->own_text);
 	if (term->compare == TERM_HAS || term->has_other)
 		return true;
-	for (const char *rest = term->text; rest;)
+	/* Only a text can have a comma. */
+	for (const char *rest = term->quoted_list && types & TYPE_TEXT ? term->quoted_list
+	                                                               : term->text;
+	     rest;)
 		if (!add_value(term, types, &rest))
 			return refuse_for_memory(why);
 	return is_order(term) ? check_bound(term, types, why) : check_values(term, types, why);
@@ -413,7 +497,6 @@ bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *w
 
 /* ---- fields ---- */
 
-/* Small numbers may be codes, which are printed as words. */
 static unsigned type_of_field(const struct kmeta_schema_field *field)
 {
 	switch (field->kind) {
@@ -428,6 +511,9 @@ static unsigned type_of_field(const struct kmeta_schema_field *field)
 		return strcasestr(field->name, "timestamp") ? TYPE_TIME : TYPE_NUMBER;
 	case KMETA_UUID:
 		return field->flags & KMETA_FIELD_ARRAY ? TYPE_TEXT : TYPE_ID;
+	case KMETA_INT8:
+	case KMETA_INT16:
+		return text_word_at(field->name, 0) ? TYPE_CODE : TYPE_NUMBER;
 	default:
 		return TYPE_TEXT;
 	}
@@ -463,13 +549,29 @@ unsigned term_field_types(enum kmeta_entity_kind kind, const char *name)
 	return types;
 }
 
+/* As a list, name=a,value=1 would silently ignore its second term. But a value may be a=1,b=2. */
+static bool hides_a_term(const struct term *term, enum kmeta_entity_kind kind)
+{
+	const char *next = strpbrk(term->text, ",=");
+	char name[64];
+
+	if (term->quoted_list || !next || *next++ != ',')
+		return false;
+	snprintf(name, sizeof(name), "%.*s", (int)size_of_term_name(next), next);
+	return term_field_types(kind, name);
+}
+
 /* A text may well equal the name of a field, so = compares only numbers and flags with another. */
 bool term_take_field(struct term *term, enum kmeta_entity_kind kind, struct kmeta_finding *why)
 {
 	const unsigned types = term_field_types(kind, term->name);
 
+	if (hides_a_term(term, kind))
+		return term_refuse(term, "separate terms with spaces, or put the value in quotes",
+		                   why);
 	term->is_field = true;
-	term->has_other = (is_order(term) || !(types & (TYPE_TEXT | TYPE_ID))) &&
+	term->field = term->name;
+	term->has_other = (is_order(term) || !(types & (TYPE_TEXT | TYPE_ID | TYPE_CODE))) &&
 	                  term_field_types(kind, term->text);
 	return term_take_values(term, types, why);
 }

@@ -20,8 +20,9 @@ enum {
 	TYPE_TIME = 2,
 	TYPE_FLAG = 4,
 	TYPE_TEXT = 8,
-	TYPE_ID = 16,    /* a text that is never a number */
-	TYPE_DIGITS = 32 /* numbers with signs between them, as in 1-3 */
+	TYPE_ID = 16,     /* a text that is never a number */
+	TYPE_DIGITS = 32, /* numbers with signs between them, as in 1-3 */
+	TYPE_CODE = 64    /* a number that is printed as a word */
 };
 
 /* One of the values between commas. */
@@ -38,12 +39,15 @@ struct term {
 	const char *text; /* after the operator, or the word */
 	enum term_compare compare;
 	bool is_negated;
-	char *own_text;      /* the memory of "text" if that differs from what was typed */
-	size_t group;        /* how many times "and" comes before the term */
+	char *own_text;    /* the memory of "text" if that differs from what was typed */
+	char *quoted_list; /* "text" with a backslash before each comma in quotes; NULL: it has none */
+	size_t group;      /* how many times "and" comes before the term */
 	bool is_alternative; /* of the word before it: after "or", or one grep= after another */
 
 	struct kmeta_filter *filter; /* judges instead of the values; or NULL */
 	struct kmeta_filter *named;  /* what the text names in another spelling; or NULL */
+	const char *field;           /* whose values the name stands for; or NULL */
+	bool is_code;                /* the globs of the values are folded by term_fold_code() */
 	bool is_field;               /* the name is a field of records */
 	bool has_other;              /* the text names another field or column */
 	struct {
@@ -106,6 +110,9 @@ bool term_number(struct kmeta_bytes text, long double *number);
 /* Returns 1 for yes and true, 0 for no and false, and otherwise -1. */
 int term_flag(const char *word);
 
+/* Removes what differs between ALTER_CONFIGS, AlterConfigs and alter-configs. Returns the new size. */
+size_t term_fold_code(char *word);
+
 /* A word without capitals ignores case. NULL: the text lacks it. */
 bool term_has_capitals(const char *word);
 const char *term_find_word(const char *text, const char *word);
@@ -130,7 +137,7 @@ struct operand {
 	enum value_kind kind;
 	long double number;     /* of a list: its length */
 	struct kmeta_bytes ids; /* of a list of nodes, or empty */
-	bool is_flag, is_empty;
+	bool is_flag, is_empty, is_of_acl;
 	struct kmeta_buffer *text; /* as printed; matching may change it */
 };
 

@@ -132,6 +132,15 @@ const char *text_word(const char *record, const char *field, int64_t value)
 	return words ? text_word_of(words, value) : NULL;
 }
 
+const char *text_word_at(const char *field, size_t number)
+{
+	for (size_t e = 0; e < COUNT(enums); e++)
+		for (size_t i = 0; !strcmp(enums[e].field, field) && enums[e].words[i].word; i++)
+			if (!number--)
+				return enums[e].words[i].word;
+	return nullptr;
+}
+
 const char *text_lead_of(const char *name)
 {
 	for (size_t i = 0; i < COUNT(leads); i++)

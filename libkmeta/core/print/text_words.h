@@ -29,6 +29,9 @@ const char *text_word_of(const struct text_words *words, int64_t value);
 enum { HIGHEST_WORD = 32 };
 const char *text_word(const char *record, const char *field, int64_t value);
 
+/* Returns the words that a field has in any record, by their number from 0. NULL: there are no more. */
+const char *text_word_at(const char *field, size_t number);
+
 /* The word for a directory id that Kafka reserves, or NULL. */
 const char *text_directory(const uint8_t *id);
 

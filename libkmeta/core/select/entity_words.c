@@ -9,6 +9,7 @@
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/base/finding.h"
+#include "core/record/acl.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 #include "core/select/shell_path.h"
@@ -32,6 +33,18 @@ static bool is_name_matched(const char *glob, struct kmeta_bytes name)
 		return false;
 	snprintf(text, sizeof(text), "%.*s", BYTES_ARGS(name));
 	return fnmatch(glob, text, 0) == 0;
+}
+
+bool entity_word_is_acl_wildcard(const char *word)
+{
+	return !strcmp(word, "*") || !strcmp(word, ACL_EVERYBODY);
+}
+
+static bool is_name_of(const struct kmeta_entity *entity, const char *glob, struct kmeta_bytes name)
+{
+	return entity->kind == KMETA_ACL && entity_word_is_acl_wildcard(glob)
+	               ? bytes_are(name, glob)
+	               : is_name_matched(glob, name);
 }
 
 static struct kmeta_bytes name_of_quota_part(const struct kmeta_field *part)
@@ -88,7 +101,7 @@ static bool is_of_user(const struct kmeta_entity *entity, const char *user)
 	if (entity->kind != KMETA_ACL && entity->kind != KMETA_TOKEN)
 		return false;
 	principal = fields_bytes(entity->fields, entity->kind == KMETA_ACL ? "principal" : "owner");
-	return bytes_skip(&principal, user_prefix) && is_name_matched(user, principal);
+	return bytes_skip(&principal, user_prefix) && is_name_of(entity, user, principal);
 }
 
 bool entity_is_of_principal(const struct kmeta_entity *entity, const char *principal)
@@ -107,8 +120,9 @@ bool entity_is_called(const struct kmeta_entity *entity, const char *glob)
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		if ((field = kmeta_fields_find(entity->fields, names[i])) &&
 		    !(field->flags & KMETA_VALUE_NULL) &&
-		    is_name_matched(glob, field->value.bytes.size ? field->value.bytes
-		                                                  : bytes_of(DEFAULT_NAME)))
+		    is_name_of(entity, glob,
+		               field->value.bytes.size ? field->value.bytes
+		                                       : bytes_of(DEFAULT_NAME)))
 			return true;
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
 		if ((field = kmeta_fields_find(entity->fields, numbers[i]))) {

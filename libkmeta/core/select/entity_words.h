@@ -5,6 +5,9 @@
 
 #include "kmeta/select.h"
 
+/* True for * and User:*, which are names in an ACL, and not globs. */
+bool entity_word_is_acl_wildcard(const char *word);
+
 /* True for the ACLs, quotas, credentials and tokens of a principal, which may be a glob. */
 bool entity_is_of_principal(const struct kmeta_entity *entity, const char *principal);
 

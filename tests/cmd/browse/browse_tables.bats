@@ -229,7 +229,7 @@ column() {
 	shows '^no rows yet at offset 0; type :100% to go to the end$'
 	press ':partitions leader=none<Enter>:100%<Enter>'
 	shows '^143 of 143 rows '
-	press 'G:scram mechanism=x<Enter>'
+	press 'G:scram user=x<Enter>'
 	shows '^no rows match the filter$'
 	press ':partitions<Enter>G900J'
 	shows 'partitions 143 '

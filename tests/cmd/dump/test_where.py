@@ -3,12 +3,13 @@
 import operator
 import random
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 from kit import made
 from kit.batches import batch
-from kit.commands import BIN, TESTDATA, kmeta, kmeta_json
+from kit.commands import BIN, TESTDATA, environment, kmeta, kmeta_json, run
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 SIGNS = {'<': operator.lt, '<=': operator.le, '>': operator.gt, '>=': operator.ge, '=': operator.eq, '!=': operator.ne}
@@ -67,6 +68,63 @@ def test_a_hidden_secret_is_not_compared():
 
 @pytest.mark.parametrize(('text', 'reason'), [
     ('isrr<2', 'did you mean isr'), ('orders', 'use --grep'), ('topic=orders', 'use the option --topic'),
-    ('leader=x', 'expected a number'), ('leader==1', 'use a single ='), (' ', 'expected a term')])
+    ('leader=x', 'expected a number'), ('leader==1', 'use a single ='), (' ', 'expected a term'),
+    ('permissionType!=allowed', 'any, deny, allow'), ('operation=x', 'two-phase-commit'), ('fenced=maybe', 'true, false'),
+    ('name=retention.ms,value=900', 'separate terms with spaces')])
 def test_a_wrong_term_is_refused(text, reason):
     assert reason in kmeta('dump', f'--where={text}', NODE, statuses=(2,)).stderr
+
+
+# ---- Kafka's words ----
+
+def in_browse(text, log, view='', **options):
+    keys = f'{view}&' + text.replace('<', '<lt>') + '<Enter>'
+    return kmeta('browse', '--print', '--size=200x20', f'--command={keys}', log, **options).stdout
+
+
+@pytest.fixture
+def words():
+    """Offsets 0 to 5 are configs, and 6 to 8 ACLs. Each has a topic named after its offset."""
+    configs = [('cleanup.policy', 'compact,delete'), ('cleanup.policy', 'compact'), ('preallocate', 'True'),
+               ('preallocate', 'true'), ('retention.ms', '900'), ('retention.ms', '901')]
+    Path('log').write_bytes(batch([
+        *(made.config(2, f'at{offset}', *config) for offset, config in enumerate(configs)),
+        made.acl(b'a' * 16, 2, 'at6', 3, 'User:*', '10.0.0.1', 11, 3), made.acl(b'b' * 16, 2, 'at7', 3, 'User:ann', '*', 4, 2),
+        made.acl(b'c' * 16, 5, '*', 3, 'User:at8', '*', 7, 3)]))
+
+
+@pytest.mark.parametrize(('text', 'wanted'), [
+    *((f'operation={word}', [6]) for word in ('ALTER_CONFIGS', 'alter-configs', 'AlterConfigs', 'ALTER_*S', '11')),
+    ('operation!=ALTER_CONFIGS', [7, 8]), ('operation~R_CONF', [6]), ('resourceType=TRANSACTIONAL_ID', [8]),
+    ('value="compact,delete"', [0]), ('value="compact,delete",900', [0, 4]), ('value="delete,compact"', []),
+    ('value=compact,900', [1, 4]), ('name=retention.ms, value=900', [4]), ('value=900, 901', [4, 5]),
+    ('value=true', [2, 3]), ('name=preallocate value!=TRUE', []),
+    ('principal=User:*', [6]), ('principal!=User:*', [7, 8]), ('principal=User:?*', [6, 7, 8]), ('host=*', [7, 8]),
+    ('resourceName=*', [0, 1, 2, 3, 4, 5, 8])])
+@pytest.mark.usefixtures('words')
+def test_words_mean_what_they_do_in_kafka(text, wanted):
+    assert offsets(f'--where={text}', log='log') == wanted
+    if (BIN / 'kmeta-browse').exists():
+        for view in '', 'S', 'A':
+            shown = {int(number) for number in re.findall(r'\bat(\d)', in_browse(text, 'log', view))}
+            # A table refuses the fields of the other kind, and then shows all rows.
+            if not view or (view == 'S') == text.startswith(('value', 'name')):
+                assert shown == set(wanted) - set(range(6) if view == 'A' else ()), view
+
+
+@pytest.mark.usefixtures('words')
+def test_the_wildcards_are_names_for_the_table_of_acls():
+    assert re.findall(r'at\d', kmeta('acls', 'log', 'User:*').stdout) == ['at6']
+    assert sorted(re.findall(r'at\d', kmeta('acls', 'log', '*').stdout)) == ['at6', 'at8']
+    assert len(re.findall(r'at\d', kmeta('acls', 'log', 'User:?*').stdout)) == 3
+
+
+@pytest.mark.usefixtures('words')
+def test_a_turkish_locale_folds_ascii_letters_as_others_do():
+    Path('locales').mkdir()
+    if not (BIN / 'kmeta-browse').exists() or not shutil.which('localedef') or run(
+            'localedef', '-i', 'tr_TR', '-f', 'UTF-8', 'locales/tr_TR.UTF-8', statuses=range(5)).returncode:
+        pytest.skip('needs browse, and the sources of locales')
+    turkish = environment(LOCPATH=str(Path('locales').resolve()), LC_ALL='tr_TR.UTF-8')
+    for text in 'operation=WRITE', 'principal~ANN permissionType=DENY', '~WRITE':
+        assert 'User:ann' in in_browse(text, 'log', env=turkish)
