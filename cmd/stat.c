@@ -243,7 +243,7 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	                     (struct stat_choice){ c->filter, &names, in->origin == ORIGIN_PIPE },
 	                     why);
 	common_say_denied_names(c, &names);
-	if (status == KMETA_OK && !(*stats)->records)
+	if (status == KMETA_OK && !(*stats)->records && !filters_say_unsure(c))
 		absent_nothing(c, "no record matches");
 	names_close(&names);
 	kmeta_topics_free(names.topics);

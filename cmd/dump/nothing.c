@@ -66,7 +66,7 @@ void dump_say_nothing(struct dump *d)
 		say_absent_of_term(d, "topic");
 		say_absent_of_term(d, "broker");
 	}
-	if (d->printed || d->folded)
+	if (d->printed || d->folded || filters_say_unsure(&d->common))
 		return;
 	if (!d->common.different && d->common.inputs_count == 1)
 		absent_put_span(&text, &d->common, d->common.inputs);

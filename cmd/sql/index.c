@@ -28,8 +28,8 @@ struct sql_index {
 	size_t count, capacity;
 };
 
-/* A cell is one of SQLite's types or this, in a byte; then a number, or a size and a text. */
-enum { CELL_JSON = SQLITE_NULL + 1 };
+/* A cell is one of SQLite's types or of these, in a byte; then a number, or a size and a text. */
+enum { CELL_JSON = SQLITE_NULL + 1, CELL_HIDDEN };
 
 static bool is_used(const struct sql_index *x, int column)
 {
@@ -195,7 +195,9 @@ static void add_cell(struct kmeta_buffer *cells, sqlite3_value *value)
 {
 	const int type = sqlite3_value_type(value);
 
-	buffer_char(cells, (char)(sqlite3_value_subtype(value) ? CELL_JSON : type));
+	buffer_char(cells, (char)(!sqlite3_value_subtype(value) ? type
+	                          : type == SQLITE_NULL         ? CELL_HIDDEN
+	                                                        : CELL_JSON));
 	if (type == SQLITE_INTEGER) {
 		buffer_add(cells, &(int64_t){ sqlite3_value_int64(value) }, sizeof(int64_t));
 	} else if (type == SQLITE_FLOAT) {
@@ -344,7 +346,7 @@ static int64_t number_of_cell(const char *cell)
 
 static size_t size_of_cell(const char *cell)
 {
-	if (*cell == SQLITE_NULL)
+	if (*cell == SQLITE_NULL || *cell == CELL_HIDDEN)
 		return 1;
 	return 1 + sizeof(int64_t) +
 	       (*cell == SQLITE_INTEGER || *cell == SQLITE_FLOAT ? 0
@@ -370,6 +372,8 @@ void sql_index_put_column(const struct sql_cursor *c, sqlite3_context *result, i
 	} else if (*cell == SQLITE_FLOAT) {
 		memcpy(&real, cell + 1, sizeof(real));
 		sqlite3_result_double(result, real);
+	} else if (*cell == CELL_HIDDEN) {
+		sql_result_hidden(result);
 	} else if (*cell == CELL_JSON) {
 		sql_result_json_text(result, cell + 1 + sizeof(int64_t),
 		                     (size_t)number_of_cell(cell));

@@ -4,6 +4,9 @@
 
 #include <stdlib.h>
 
+#include "core/base/buffer.h"
+#include "core/base/entity_path.h"
+
 static const struct pulled_kind *kind_of(const sqlite3_vtab *table)
 {
 	return ((const struct sql_table *)table)->about;
@@ -121,8 +124,11 @@ static int pulled_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, i
 			sqlite3_result_int64(result, value->number);
 		break;
 	case PULL_TEXT:
-		sqlite3_result_text64(result, (const char *)value->text.data, value->text.size,
-		                      SQLITE_TRANSIENT, SQLITE_UTF8);
+		if (bytes_are(value->text, SECRET_HIDDEN))
+			sql_result_hidden(result);
+		else
+			sqlite3_result_text64(result, (const char *)value->text.data,
+			                      value->text.size, SQLITE_TRANSIENT, SQLITE_UTF8);
 		break;
 	case PULL_JSON:
 		sql_result_json_text(result, (const char *)value->text.data, value->text.size);

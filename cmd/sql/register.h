@@ -9,6 +9,9 @@ struct input;
 struct sqlite3;
 struct sqlite3_api_routines;
 
+/* The subtype of a NULL that stands for a hidden secret. */
+constexpr unsigned SQL_HIDDEN_SUBTYPE = 'H';
+
 /* Options of a connection, which no statement can change. { 0 } is fine. */
 struct sql_options {
 	unsigned flags;              /* KMETA_SHOW_ */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "command.h"
+#include "core/base/entity_path.h"
 #include "core/base/quote.h"
 #include "core/print/scalar.h"
 
@@ -37,6 +38,11 @@ static void put_real(struct kmeta_buffer *out, double value)
 	kmeta_buffer_add(out, text, strlen(text));
 }
 
+static bool stands_for_secret(sqlite3_value *value)
+{
+	return sqlite3_value_subtype(value) == SQL_HIDDEN_SUBTYPE;
+}
+
 static void put_plain(struct kmeta_buffer *out, sqlite3_stmt *s, int column)
 {
 	const int type = sqlite3_column_type(s, column);
@@ -48,6 +54,8 @@ static void put_plain(struct kmeta_buffer *out, sqlite3_stmt *s, int column)
 	else if (type == SQLITE_BLOB)
 		kmeta_base64(out, (struct kmeta_bytes){ sqlite3_column_blob(s, column),
 		                                        (size_t)sqlite3_column_bytes(s, column) });
+	else if (type == SQLITE_NULL && stands_for_secret(sqlite3_column_value(s, column)))
+		buffer_text(out, SECRET_HIDDEN);
 	else if (sqlite3_column_text(s, column))
 		kmeta_buffer_add(out, sqlite3_column_text(s, column),
 		                 (size_t)sqlite3_column_bytes(s, column));
@@ -70,7 +78,7 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 	if (type == SQLITE_INTEGER && is_a_boolean) {
 		kmeta_buffer_format(out, "%s", sqlite3_column_int(s, column) ? "true" : "false");
 	} else if (type == SQLITE_NULL) {
-		kmeta_buffer_add(out, "null", 4);
+		buffer_text(out, stands_for_secret(value) ? "\"" SECRET_HIDDEN "\"" : "null");
 	} else if (type == SQLITE_BLOB ||
 	           (type == SQLITE_FLOAT && isinf(sqlite3_value_double(value)))) {
 		kmeta_buffer_add(out, "\"", 1);

@@ -181,6 +181,9 @@ void sql_result_buffer(sqlite3_context *result, const struct kmeta_buffer *text)
 void sql_result_json(sqlite3_context *result, const struct kmeta_buffer *text);
 void sql_result_time(sqlite3_context *result, struct sql_cursor *c, int64_t milliseconds);
 
+/* Returns NULL, so that no comparison takes a mask for the value, with SQL_HIDDEN_SUBTYPE. */
+void sql_result_hidden(sqlite3_context *result);
+
 /*
  * Returns a field as an SQL value: a number (booleans are 0 and 1), a word for enumerations, text,
  * or JSON.

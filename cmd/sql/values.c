@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/print/secret.h"
 #include "sql.h"
 
 enum { JSON_SUBTYPE = 'J' };
@@ -29,6 +30,12 @@ void sql_result_json(sqlite3_context *result, const struct kmeta_buffer *text)
 		sqlite3_result_error_nomem(result);
 	else
 		sql_result_json_text(result, text->at ? text->at : "", text->size);
+}
+
+void sql_result_hidden(sqlite3_context *result)
+{
+	sqlite3_result_null(result);
+	sqlite3_result_subtype(result, SQL_HIDDEN_SUBTYPE);
 }
 
 void sql_result_time(sqlite3_context *result, struct sql_cursor *c, int64_t milliseconds)
@@ -125,7 +132,11 @@ void sql_result_field(sqlite3_context *result, struct sql_cursor *c,
 		return;
 	}
 	unquote(&c->scratch);
-	sql_result_buffer(result, &c->scratch);
+	if (bytes_are(kmeta_buffer_bytes(&c->scratch), SECRET_HIDDEN) &&
+	    secret_is_hidden(field, secret_is_config(fields)))
+		sql_result_hidden(result);
+	else
+		sql_result_buffer(result, &c->scratch);
 }
 
 void sql_result_default(sqlite3_context *result, const struct kmeta_schema *schema,

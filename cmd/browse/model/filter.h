@@ -14,9 +14,11 @@ struct filter {
 	char *before;            /* the text to go back to if this one has a mistake; may be NULL */
 	bool is_stored;          /* it comes from a session, and only loses such a term */
 	struct job job;
-	struct rows *rows; /* the job's own */
-	bool is_new;       /* the job has not gone through the log yet */
-	size_t from;       /* the stretch at which the job begins */
+	struct rows *rows;        /* the job's own */
+	bool is_new;              /* the job has not gone through the log yet */
+	int64_t unknown;          /* the records that it could not evaluate, as of its last end */
+	bool are_nameless_others; /* see nameless_are_others() */
+	size_t from;              /* the stretch at which the job begins */
 };
 
 /*

@@ -10,8 +10,11 @@
 /* How many bytes to read at once where the scan has not been yet. */
 enum { PAGE_STEP = 64 << 10 };
 
-/* Lines are counted for the filter, and among those for the search. */
-enum matches_of { OF_FILTER, OF_SEARCH, MATCHES_KINDS };
+/*
+ * Lines are counted for the filter, and among those for the search. So are the records that the filter
+ * cannot evaluate, since a value or the name of their topic is unknown.
+ */
+enum matches_of { OF_FILTER, OF_SEARCH, OF_UNKNOWN, OF_NAMELESS, MATCHES_KINDS };
 
 enum { NOT_COUNTED = -1 };
 

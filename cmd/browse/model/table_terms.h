@@ -25,6 +25,7 @@ struct table_terms {
 	struct terms list;
 	struct table_term *at; /* for each of the list */
 	struct kmeta_buffer cells[2];
+	int64_t unknown; /* the rows of the last pass that could not be evaluated */
 };
 
 /* Without an index, it only checks the terms. Returns false on failure, with the reason in "why". */

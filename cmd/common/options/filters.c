@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../command.h"
+#include "cluster/state/nameless.h"
 #include "core/base/typed.h"
 #include "core/select/filter.h"
 
@@ -140,13 +141,13 @@ void filters_prepare(struct common *c)
 		filters_add(c, c->terms.at[i].option->name, c->terms.at[i].value, true);
 }
 
-void filters_say_left_out(struct common *c)
+/* False: there is nothing to say. */
+static bool say_unjudged(struct common *c)
 {
 	struct kmeta_buffer text = { 0 };
+	const bool has_any = filter_put_unjudged(c->filter, &text);
 
-	if (!c->filter || c->out.closed)
-		return;
-	if (filter_put_unjudged(c->filter, &text)) {
+	if (has_any) {
 		common_note(
 			c, "%s",
 			*c->denial
@@ -155,6 +156,28 @@ void filters_say_left_out(struct common *c)
 		c->trouble |= *c->denial != '\0';
 	}
 	kmeta_buffer_release(&text);
+	return has_any;
+}
+
+void filters_say_left_out(struct common *c)
+{
+	if (c->filter && !c->out.closed)
+		say_unjudged(c);
+}
+
+bool filters_say_unsure(struct common *c)
+{
+	const bool quiet = c->quiet;
+	bool is_unsure;
+
+	if (c->inputs_count == 1 &&
+	    nameless_are_others(c->filter, c->inputs->path, c->dialect, nullptr, nullptr))
+		c->filter->tally->only_id = 0;
+	c->quiet = false;
+	is_unsure = say_unjudged(c);
+	c->quiet = quiet;
+	c->trouble |= is_unsure;
+	return is_unsure;
 }
 
 char *filters_values(const struct common *c, const char *name)

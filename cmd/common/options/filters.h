@@ -37,6 +37,12 @@ void filters_respell_partition(struct common *c, char *word);
 /* Says what the filter could not judge, and which ACLs it has left out although they apply. */
 void filters_say_left_out(struct common *c);
 
+/*
+ * Call it if no record has matched. True: some could not be evaluated, so "no record matches" would be a
+ * guess. That was said, even with --quiet, and the status is 2.
+ */
+bool filters_say_unsure(struct common *c);
+
 /* Returns the values of an option with commas between them, or NULL. The caller frees them. */
 char *filters_values(const struct common *c, const char *name);
 

@@ -10,6 +10,7 @@
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/wire.h"
+#include "core/print/secret.h"
 #include "core/print/terms.h"
 #include "core/select/entity_words.h"
 #include "core/select/filter.h"
@@ -290,7 +291,9 @@ static bool is_in_order(const struct term *term, const struct operand *operand,
 	}
 }
 
-bool term_holds(const struct term *term, const struct operand *operand, const struct operand *other)
+/* Compares without the negation of the term. */
+static bool term_holds(const struct term *term, const struct operand *operand,
+                       const struct operand *other)
 {
 	if (term->is_code && !other && isalpha((unsigned char)*term_string(operand->text)))
 		operand->text->size = term_fold_code(operand->text->at);
@@ -301,6 +304,30 @@ bool term_holds(const struct term *term, const struct operand *operand, const st
 	return other ? !kmeta_bytes_compare(kmeta_buffer_bytes(operand->text),
 	                                    kmeta_buffer_bytes(other->text))
 	             : is_equal(term, operand);
+}
+
+static enum truth judge_hidden(const struct term *term)
+{
+	bool asks_only_for_none = true;
+
+	if (term->compare != TERM_IS)
+		return TRUTH_UNKNOWN;
+	FOR_EACH_IN (const struct term_value, value, &term->values) {
+		if (!strcmp(value->glob, "*"))
+			return truth_of(!term->is_negated);
+		asks_only_for_none &= !strcmp(value->glob, "none");
+	}
+	return asks_only_for_none ? truth_of(term->is_negated) : TRUTH_UNKNOWN;
+}
+
+enum truth term_judge(const struct term *term, const struct operand *operand,
+                      const struct operand *other)
+{
+	if (operand->kind == VALUE_UNKNOWN ||
+	    (other && (other->kind == VALUE_UNKNOWN || other->is_hidden || operand->is_hidden)))
+		return TRUTH_UNKNOWN;
+	return operand->is_hidden ? judge_hidden(term)
+	                          : truth_of(term_holds(term, operand, other) != term->is_negated);
 }
 
 /* ---- fields ---- */
@@ -358,27 +385,37 @@ static struct operand operand_of_field(const struct kmeta_fields *fields,
 		                                       : (long double)field->value.integer;
 	}
 	operand.is_empty = operand.kind == VALUE_NONE || bytes_are(kmeta_buffer_bytes(text), "[]");
+	/* A text dump may have the mask instead of the value, whatever the flags are. */
+	operand.is_hidden = bytes_are(kmeta_buffer_bytes(text), SECRET_HIDDEN) &&
+	                    secret_is_hidden(field, secret_is_config(fields));
 	return operand;
 }
 
-bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
-                        struct kmeta_buffer scratch[2])
+enum truth term_judge_field(const struct term *term, const struct kmeta_fields *fields,
+                            enum truth absent, unsigned flags, struct kmeta_buffer scratch[2])
 {
+	const enum truth decisive = truth_of(!term->is_negated);
+	enum truth truth = truth_of(term->is_negated);
 	const struct kmeta_field *field;
-	struct operand operand, other;
+	struct operand other;
 	bool has_field = false;
 	size_t at = 0;
 
 	if (term->has_other) {
 		field = next_field(fields, term->text, &at);
 		if (!field)
-			return false;
+			return absent;
 		other = operand_of_field(fields, field, flags, &scratch[1]);
 	}
-	for (at = 0; (field = next_field(fields, term->name, &at)); has_field = true) {
-		operand = operand_of_field(fields, field, flags, &scratch[0]);
-		if (term_holds(term, &operand, term->has_other ? &other : NULL))
-			return !term->is_negated;
+	/* The elements of an array repeat their fields. */
+	for (at = 0; truth != decisive && (field = next_field(fields, term->name, &at));
+	     has_field = true) {
+		const struct operand operand = operand_of_field(fields, field, flags, &scratch[0]);
+		const enum truth own =
+			term_judge(term, &operand, term->has_other ? &other : nullptr);
+
+		if (own == decisive || own == TRUTH_UNKNOWN)
+			truth = own;
 	}
-	return has_field && term->is_negated;
+	return has_field ? truth : absent;
 }

@@ -456,8 +456,8 @@ static bool check_values(const struct term *term, unsigned types, struct kmeta_f
 /* A flag is 0 or 1, so a comparison such as >0 is another way to ask for one of the two. */
 static bool tells_flags_apart(const struct term *term)
 {
-	return term_holds(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 0 }, NULL) !=
-	       term_holds(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 1 }, NULL);
+	return term_judge(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 0 }, NULL) !=
+	       term_judge(term, &(struct operand){ .kind = VALUE_NUMBER, .number = 1 }, NULL);
 }
 
 static bool check_bound(const struct term *term, unsigned types, struct kmeta_finding *why)

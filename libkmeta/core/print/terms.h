@@ -12,6 +12,19 @@
 /* The value of a cell or a field. A flag is a number: 1 or 0. */
 enum value_kind { VALUE_NONE, VALUE_UNKNOWN, VALUE_NUMBER, VALUE_LIST, VALUE_TEXT };
 
+/* In this order, so that all terms together are as true as the least of them. */
+enum truth : uint8_t { TRUTH_FALSE, TRUTH_UNKNOWN, TRUTH_TRUE };
+
+static inline enum truth truth_of(bool is_true)
+{
+	return is_true ? TRUTH_TRUE : TRUTH_FALSE;
+}
+
+static inline enum truth truth_and(enum truth a, enum truth b)
+{
+	return a < b ? a : b;
+}
+
 enum term_compare { TERM_HAS, TERM_IS, TERM_BELOW, TERM_ABOVE, TERM_UP_TO, TERM_FROM };
 
 /* What a name may hold, as bits: fields of different records share names. */
@@ -138,16 +151,17 @@ struct operand {
 	long double number;     /* of a list: its length */
 	struct kmeta_bytes ids; /* of a list of nodes, or empty */
 	bool is_flag, is_empty, is_of_acl;
+	bool is_hidden;            /* a secret: it is known only to be set */
 	struct kmeta_buffer *text; /* as printed; matching may change it */
 };
 
-/* Compares without the negation of the term. "other" is needed if the term has one. */
-bool term_holds(const struct term *term, const struct operand *operand,
-                const struct operand *other);
+/* "other" is needed if the term has one. */
+enum truth term_judge(const struct term *term, const struct operand *operand,
+                      const struct operand *other);
 
-/* Judges by the field. A record without the field matches no term, not even a negated one. */
-bool term_matches_field(const struct term *term, const struct kmeta_fields *fields, unsigned flags,
-                        struct kmeta_buffer scratch[2]);
+/* Judges by the field. Without the field the result is "absent", also for a negated term. */
+enum truth term_judge_field(const struct term *term, const struct kmeta_fields *fields,
+                            enum truth absent, unsigned flags, struct kmeta_buffer scratch[2]);
 
 /* Returns terms of the log with "or" between the words that no "and" separates. The caller frees them. */
 char *terms_join_words(const char *text);

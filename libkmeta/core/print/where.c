@@ -65,11 +65,13 @@ bool where_add(struct terms *terms, const char *text, struct kmeta_filter *filte
 	return terms->count > first;
 }
 
-bool where_matches(const struct terms *terms, const struct kmeta_fields *fields, unsigned flags,
-                   struct kmeta_buffer scratch[2])
+enum truth where_judge(const struct terms *terms, const struct kmeta_fields *fields, unsigned flags,
+                       struct kmeta_buffer scratch[2])
 {
-	FOR_EACH_IN (const struct term, term, terms)
-		if (!term_matches_field(term, fields, flags, scratch))
-			return false;
-	return true;
+	enum truth truth = TRUTH_TRUE;
+
+	for (size_t i = 0; i < terms->count && truth != TRUTH_FALSE; i++)
+		truth = truth_and(truth, term_judge_field(&terms->at[i], fields, TRUTH_FALSE, flags,
+		                                          scratch));
+	return truth;
 }

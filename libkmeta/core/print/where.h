@@ -12,8 +12,8 @@
 KMETA_CHECKED bool where_add(struct terms *terms, const char *text, struct kmeta_filter *filter,
                              struct kmeta_finding *why);
 
-/* True if the record matches all terms. "flags" says whether they see secrets. */
-bool where_matches(const struct terms *terms, const struct kmeta_fields *fields, unsigned flags,
-                   struct kmeta_buffer scratch[2]);
+/* Judges a record by all terms. "flags" says whether they see secrets. */
+enum truth where_judge(const struct terms *terms, const struct kmeta_fields *fields, unsigned flags,
+                       struct kmeta_buffer scratch[2]);
 
 #endif

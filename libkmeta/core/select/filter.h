@@ -36,7 +36,10 @@ struct filter_tally {
 	_Atomic int64_t only_id,
 		only_name;           /* records that could not be judged, since a name is unknown */
 	_Atomic int64_t no_replicas; /* the same, since the replicas of their partition are */
-	_Atomic bool has_snapshot;   /* so only the names of deleted topics are unknown */
+	_Atomic int64_t hidden,
+		no_field; /* the same, since a compared value is hidden or unknown */
+	_Atomic int64_t first_only_id, last_only_id; /* the offsets of those in "only_id" */
+	_Atomic bool has_snapshot; /* so only the names of deleted topics are unknown */
 };
 
 struct kmeta_filter {
@@ -95,6 +98,9 @@ bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes na
 /* Counts a subject that cannot be judged for sure. Call it only where names may be missing. */
 void filter_count_unjudged(const struct kmeta_filter *filter, const struct subject *subject,
                            struct topic_names names);
+
+/* Returns how many were counted. */
+int64_t filter_unjudged(const struct kmeta_filter *filter);
 
 /* Appends how many were counted, and what to give instead, and forgets them. False: there were none. */
 bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out);

@@ -227,6 +227,17 @@ static void count_id_words(const struct topic_words *words, struct topic_names n
 	}
 }
 
+static void count_nameless(struct filter_tally *tally, const struct kmeta_record *record)
+{
+	const int64_t offset = record ? record->offset : -1;
+	const bool is_first = !tally->only_id++;
+
+	if (is_first || offset < tally->first_only_id)
+		tally->first_only_id = offset;
+	if (is_first || offset > tally->last_only_id)
+		tally->last_only_id = offset;
+}
+
 void filter_count_unjudged(const struct kmeta_filter *filter, const struct subject *subject,
                            struct topic_names names)
 {
@@ -236,7 +247,7 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 	    !has_wanted_numbers(filter, subject))
 		return;
 	if (!subject->name.data) {
-		filter->tally->only_id++;
+		count_nameless(filter->tally, subject->record);
 	} else if (!subject->id) {
 		count_id_words(&filter->topics, names, &ids, &nameless);
 		count_id_words(&filter->not_topics, names, &ids, &nameless);
@@ -244,11 +255,27 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 	}
 }
 
+int64_t filter_unjudged(const struct kmeta_filter *filter)
+{
+	const struct filter_tally *t = filter->tally;
+
+	return t->only_id + t->only_name + t->no_replicas + t->hidden + t->no_field;
+}
+
+static void put_unjudged(struct kmeta_buffer *out, size_t start, _Atomic int64_t *counter,
+                         const char *cause)
+{
+	const long long count = atomic_exchange(counter, 0);
+
+	if (count)
+		buffer_format(out, "%s%lld record%s could not be evaluated because %s",
+		              out->size > start ? "; " : "", count, count == 1 ? "" : "s", cause);
+}
+
 bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out)
 {
 	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
 	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
-	const long long no_replicas = atomic_exchange(&filter->tally->no_replicas, 0);
 	const bool has_snapshot = filter->tally->has_snapshot;
 	const size_t start = out->size;
 	size_t ids = 0, nameless = 0;
@@ -273,12 +300,12 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 		              only_name, only_name == 1 ? "" : "s",
 		              has_snapshot ? ""
 		                           : "the whole log directory with a valid snapshot, or ");
-	if (no_replicas)
-		buffer_format(out,
-		              "%s%lld record%s could not be evaluated because the partition's "
-		              "replicas are unknown",
-		              out->size > start ? "; " : "", no_replicas,
-		              no_replicas == 1 ? "" : "s");
+	put_unjudged(out, start, &filter->tally->no_replicas,
+	             "the partition's replicas are unknown");
+	put_unjudged(out, start, &filter->tally->hidden,
+	             "a compared value is hidden; see --show-secrets");
+	put_unjudged(out, start, &filter->tally->no_field,
+	             "a compared field is unknown at that offset");
 	return out->size > start;
 }
 

@@ -10,6 +10,7 @@
 
 #include "core/base/buffer.h"
 #include "core/base/path.h"
+#include "core/base/port.h"
 #include "core/log/extent.h"
 #include "core/log/source.h"
 #include "core/record/decode.h"
@@ -189,6 +190,19 @@ char *names_linked_segment(const char *address)
 		size = readlink(dir.segments.at->path, target, sizeof(target));
 	logdir_release(&dir);
 	return size > 0 ? strndup(target, (size_t)size) : nullptr;
+}
+
+char *names_whole_log(const char *address)
+{
+	char *linked = names_linked_segment(address), *whole;
+	const char *path = linked ? linked : address;
+	int64_t offset;
+
+	whole = logdir_segment_name(port_basename(path), &offset) && !path_is_read_once(path)
+	                ? names_directory_of(path)
+	                : strdup(address);
+	free(linked);
+	return whole;
 }
 
 static void list_snapshots_beside(struct names *n, const char *address)

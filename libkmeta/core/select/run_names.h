@@ -85,4 +85,7 @@ char *names_directory_of(const char *address);
 /* A temporary directory may link to a part of a log. Returns the original of its first segment, or NULL. */
 char *names_linked_segment(const char *address);
 
+/* Returns the directory of a segment, or else the address. The caller frees it. NULL: out of memory. */
+char *names_whole_log(const char *address);
+
 #endif

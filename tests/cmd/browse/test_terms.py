@@ -63,7 +63,7 @@ def test_fields(term, field, test):
 
 def test_a_field_does_not_reveal_a_secret():
     made.write_metadata(Path('node'), f'{0:020}.log', batch([made.config(4, '1', 'ssl.key.password', 'hunter2')]))
-    assert 'no record matches the filter' in screen('&value=hunter*<Enter>', 'node')
+    assert '1 record could not be evaluated' in screen('&value=hunter*<Enter>', 'node')
     assert 'match 1 of 1' in screen('X&value=hunter*<Enter>', 'node')
 
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """dump --where selects what a filter in Python does, and what browse does, in every way of reading."""
+import json
 import operator
 import random
 import re
@@ -7,7 +8,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from kit import made
+from kit import aging, made
 from kit.batches import batch
 from kit.commands import BIN, TESTDATA, environment, kmeta, kmeta_json, run
 
@@ -58,12 +59,6 @@ def test_threads_select_the_same():
     values = [made.partition_leader(b'x' * 16, number, number % 7) for number in range(1000)]
     Path('large').write_bytes(b''.join(batch(values, offset=1000 * n) for n in range(80)))
     assert offsets('--where=leader=3', '--jobs=3', log='large') == [n for n in range(80000) if n % 1000 % 7 == 3]
-
-
-def test_a_hidden_secret_is_not_compared():
-    Path('log').write_bytes(batch([made.config(4, '1', 'ssl.key.password', 'sesame')]))
-    assert offsets('--where=value=ses*', log='log') == []
-    assert offsets('--where=value=ses*', '--show-secrets', log='log') == [0]
 
 
 @pytest.mark.parametrize(('text', 'reason'), [
@@ -128,3 +123,63 @@ def test_a_turkish_locale_folds_ascii_letters_as_others_do():
     turkish = environment(LOCPATH=str(Path('locales').resolve()), LC_ALL='tr_TR.UTF-8')
     for text in 'operation=WRITE', 'principal~ANN permissionType=DENY', '~WRITE':
         assert 'User:ann' in in_browse(text, 'log', env=turkish)
+
+
+# ---- true, false and unknown ----
+
+@pytest.fixture
+def secret():
+    Path('log').write_bytes(batch([made.config(2, 'at0', 'vendor.enable', 'true'),
+                                   made.config(2, 'at1', 'preallocate', 'false')]))
+
+
+@pytest.mark.parametrize(('text', 'wanted', 'is_unknown'), [
+    ('value=true', [], True), ('value!=true', [1], True), ('value~hidden', [], True), ('value=[hidden]', [], True),
+    ('value>0', [], True), ('value=true name=preallocate', [], False), ('value!=none', [0, 1], False), ('value=none', [], False)])
+@pytest.mark.usefixtures('secret')
+def test_a_hidden_value_is_unknown(text, wanted, is_unknown):
+    status = 0 if wanted else 1 + is_unknown
+    done = kmeta('dump', '--json', f'--where={text}', 'log', statuses=(status,))
+    assert [json.loads(line)['offset'] for line in done.stdout.splitlines()] == wanted
+    assert ('1 record could not be evaluated' in done.stderr) == is_unknown
+    assert ('no record matches' in done.stderr) == (status == 1)
+    done = kmeta('dump', '-q', '--count', f'--where={text}', 'log', statuses=(status,))
+    assert done.stdout == f'{len(wanted)}\n' and bool(done.stderr) == (status == 2)
+    if (BIN / 'kmeta-browse').exists():
+        assert ('1 record could not be evaluated' in (screen := in_browse(text, 'log'))) == is_unknown
+        assert ('no record matches' in screen) == (status == 1)
+
+
+@pytest.mark.usefixtures('secret')
+def test_a_secret_is_compared_only_where_it_is_shown():
+    assert offsets('--where=value=true', '--show-secrets', log='log') == [0]
+    assert offsets('--where=value=true', '--grep=at1', log='log') == []
+    Path('dump.json').write_text(kmeta('dump', '--json', 'log').stdout)
+    assert 'is hidden' in kmeta('dump', '--show-secrets', '--where=value=true', 'dump.json', statuses=(2,)).stderr
+    if (BIN / 'kmeta-browse').exists():
+        assert '1 record could not be evaluated' in in_browse('vendor.enable!=true', 'log')
+        assert '1 row could not be evaluated' in (screen := in_browse('value!=true', 'log', 'S')) and 'at0' not in screen
+
+
+@pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without kmeta-sql')
+@pytest.mark.usefixtures('secret')
+def test_sql_does_not_compare_the_mask():
+    for condition in "value != 'true'", "value NOT IN ('true')", "value LIKE '%e%'", "NOT lower(value) = 'true'":
+        assert kmeta_json('sql', 'log', f'SELECT resource FROM configs WHERE {condition}') == [{'resource': 'at1'}]
+    assert kmeta_json('sql', 'log', 'SELECT value FROM configs') == [{'value': '[hidden]'}, {'value': 'false'}]
+
+
+def test_threads_count_each_unknown_record_once():
+    values = [made.config(2, 'orders', 'vendor.enable' if number == 7 else 'preallocate', 'false') for number in range(1000)]
+    Path('large').write_bytes(b''.join(batch(values, offset=1000 * n) for n in range(60)))
+    assert '60 records could not' in kmeta('dump', '--where=value=true', '--jobs=3', 'large', statuses=(2,)).stderr
+
+
+@pytest.mark.parametrize(('topic', 'status'), [('old', 1), ('new', 2), ('gone', 2), ('ol*', 2), ('old,new', 2)])
+def test_a_nameless_topic_is_not_one_whose_name_had_another_id(topic, status):
+    aging.write_logs({1: made.topic('old', b'o' * 16), 2: made.topic('gone', b'g' * 16), 6: made.remove_topic(b'g' * 16),
+                      8: made.topic('new', b'n' * 16)}, start=5, snapshot=10, end=12)
+    said = kmeta('dump', f'--topic={topic}', '--type=REMOVE_TOPIC', 'aged', statuses=(status,)).stderr
+    assert ('no record matches' in said, 'could not be evaluated' in said) == (status == 1, status == 2)
+    if (BIN / 'kmeta-browse').exists():
+        assert ('no record matches' in in_browse(f'topic={topic} type=REMOVE_TOPIC', 'aged')) == (status == 1)

@@ -291,7 +291,7 @@ needs_loading() {
 		sql -o json --show-secrets "$node" "$query"
 		grep -qFf secrets <<<"$output"
 	done
-	sql -o csv "$node" "select salt, stored_key, server_key from scram group by 1, 2, 3"
+	sql -o csv "$node" "select salt, stored_key, server_key from scram limit 1"
 	[ "$output" = $'salt,stored_key,server_key\n[hidden],[hidden],[hidden]' ]
 }
 
@@ -366,8 +366,8 @@ needs_loading() {
 	lite :memory: "select count(*) from kmeta_records('$faults/bitflip-crc/00000000000000000000.log')"
 	[ "$status" -ne 0 ]
 	said "CRC-32C"
-	lite :memory: "select distinct salt from kmeta_scram('$node')"
-	[ "$output" = "[hidden]" ]
+	lite :memory: "select distinct quote(salt) from kmeta_scram('$node')"
+	[ "$output" = NULL ]
 	lite view.db "create view v as select * from kmeta_topics('$log')" "select count(*) from v"
 	[ "$status" -ne 0 ]
 	said "unsafe use"
