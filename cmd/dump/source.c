@@ -132,6 +132,7 @@ static void learn_names_again(struct dump *d)
 	crew_dismiss(d);
 	renew_names(d);
 	follow_brokers(d, INT64_MIN);
+	where_states_forget(d->in.states);
 	d->in.has_begun = false;
 }
 
@@ -449,6 +450,10 @@ void dump_input(struct dump *d, struct input *in)
 		d->common.address = snapshot ? snapshot : in->path;
 		renew_names(d);
 		follow_brokers(d, first_wanted_offset(d));
+		if (d->options->where.entity)
+			d->in.states = common_allocated(
+				&d->common, where_states_new(&d->options->where, d->common.address,
+			                                     d->common.dialect));
 		/* It has no end at which to say so. */
 		if (d->options->follow)
 			input_hold(&d->common, in, common_report, &d->common);
@@ -472,6 +477,8 @@ void dump_input(struct dump *d, struct input *in)
 	names_close(&d->in.names);
 	kmeta_topics_free(d->in.topics);
 	d->in.topics = NULL;
+	where_states_free(d->in.states);
+	d->in.states = nullptr;
 	d->common.address = NULL;
 	free(snapshot);
 }

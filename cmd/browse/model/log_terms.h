@@ -6,8 +6,8 @@
 #include <kmeta.h>
 #include <stdatomic.h>
 
+#include "cluster/state/where_states.h"
 #include "core/log/extent.h"
-#include "core/print/terms.h"
 #include "index.h"
 
 /* The filters of kmeta-dump, with "=" if they take a value. The last one is NULL. */
@@ -40,6 +40,8 @@ struct log_terms {
 	struct kmeta_point until;
 	size_t words; /* how many there are, without the negated ones */
 	bool has_patterns;
+	struct where_states *states; /* NULL: the terms need none */
+	atomic_bool awaits_states;   /* a job has yet to read them, or their new part */
 };
 
 /*
@@ -54,8 +56,11 @@ void log_terms_free(struct log_terms *terms);
 /* Reads where the partitions of broker= are, or the new records about that. False: out of memory. */
 bool log_terms_follow_brokers(struct log_terms *terms, const char *path);
 
-/* Forgets that, for a log whose records were replaced. */
-void log_terms_forget_brokers(struct log_terms *terms);
+/* Replays the log, or its new records, if the terms need states. False: the job was stopped. */
+bool log_terms_read_states(struct log_terms *terms, struct job *job);
+
+/* Forgets both, for a log whose records were replaced. */
+void log_terms_forget(struct log_terms *terms);
 
 /* After a pass through the whole log: true if parsing again would give another result. */
 bool log_terms_need_patterns(const struct log_terms *terms);

@@ -62,8 +62,10 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 	counts_forget(&m->counts);
 	cursor_give_up(m);
 	filter_stop(m);
+	if (m->search.terms)
+		where_states_forget(m->search.terms->states);
 	if (m->filter.terms) {
-		log_terms_forget_brokers(m->filter.terms);
+		log_terms_forget(m->filter.terms);
 		m->is_lost |= !log_terms_follow_brokers(m->filter.terms, m->index->address);
 	}
 	kmeta_pages_close(m->pages);
@@ -155,7 +157,8 @@ static bool look_at_files(struct model *m)
 	/* Do not start long work again for each record that arrives. */
 	if (now - m->refreshed < REFRESH_EVERY || job_is_running(&m->index->job) ||
 	    job_is_working(&m->task.job) || task_awaited(m) ||
-	    job_is_running(&m->search.finding.job))
+	    job_is_running(&m->search.finding.job) ||
+	    (job_is_working(&m->filter.job) && m->filter.terms->awaits_states))
 		return false;
 	m->refreshed = now;
 	look_at_others(m);

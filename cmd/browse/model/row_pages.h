@@ -63,6 +63,8 @@ struct rows {
 	struct kmeta_text *text;
 	struct kmeta_printer *printer; /* for lines without colours, or NULL */
 	struct kmeta_buffer scratch[2];
+	struct where_room compared;
+	bool has_awaited; /* a line has needed a state that was not read yet */
 };
 
 /* ---- row_lines.c ---- */

@@ -36,6 +36,7 @@ void rows_free(struct rows *rows)
 	kmeta_fields_release(&rows->fields);
 	kmeta_buffer_release(&rows->scratch[0]);
 	kmeta_buffer_release(&rows->scratch[1]);
+	where_room_release(&rows->compared);
 	kmeta_text_free(rows->text);
 	kmeta_matcher_free(rows->matcher);
 	FOR_EACH_IN (struct compiled_word, word, &rows->words)

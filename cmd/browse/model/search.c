@@ -181,7 +181,8 @@ static void search_work(struct job *job, void *context)
 	int64_t total;
 
 	rows_extent(own->rows, m->search.start, &s.from, &total);
-	m->search.was_found = seek(&s);
+	m->search.was_found =
+		(!m->search.terms || log_terms_read_states(m->search.terms, job)) && seek(&s);
 	kmeta_buffer_release(&s.matcher.text);
 	passing_release(&s.passing);
 }
@@ -355,6 +356,8 @@ static void count_work(struct job *job, void *context)
 	struct passing passing = { .pages = own->pages, .index = m->index };
 	struct kmeta_stretch page;
 
+	if (m->search.terms && !log_terms_read_states(m->search.terms, job))
+		return;
 	for (size_t n = 0;
 	     !job_should_stop(job) && kmeta_timeline_stretch(m->index->timeline, n, &page); n++) {
 		int32_t count = 0;

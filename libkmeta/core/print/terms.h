@@ -73,6 +73,8 @@ struct term {
 struct terms {
 	struct term *at;
 	size_t count, capacity;
+	const struct where_entity
+		*entity; /* see where_settle(); NULL: each record is judged alone */
 };
 
 /* ---- parsing: false comes with the reason in "why" ---- */

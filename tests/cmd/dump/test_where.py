@@ -34,7 +34,9 @@ def holds(data, name, sign, number):
 @pytest.mark.parametrize('seed', range(25))
 def test_random_terms(seed):
     lot = random.Random(seed)
-    terms = [(name, lot.choice(list(SIGNS)), lot.choice(VALUES[name])) for name in lot.sample(list(VALUES), lot.randint(1, 2))]
+    # A key is no second field, so each record is judged alone.
+    names = [lot.choice(['isr', 'replicas', 'leader']), 'partitionId'][:lot.randint(1, 2)]
+    terms = [(name, lot.choice(list(SIGNS)), lot.choice(VALUES[name])) for name in names]
     text = ' '.join(f'{name}{sign}{number}' for name, sign, number in terms)
     wanted = [record['offset'] for record in kmeta_json('dump', NODE) if all(holds(record['data'], *term) for term in terms)]
     assert offsets(f'--where={text}') == wanted, text
@@ -114,6 +116,7 @@ def test_the_wildcards_are_names_for_the_table_of_acls():
     assert len(re.findall(r'at\d', kmeta('acls', 'log', 'User:?*').stdout)) == 3
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures('words')
 def test_a_turkish_locale_folds_ascii_letters_as_others_do():
     Path('locales').mkdir()
