@@ -5,11 +5,14 @@
 // Where a damaged log has offsets out of order, they cannot mark a page. Its place is then { tail, size }: it has the first
 // "size" of the last "tail" records. "jump" is the point to which the user has jumped, also on the pages that follow.
 import { hasOption, listCommand, pageSize } from './queries.js';
+import { UNEVALUATED } from './status.js';
 
 const LAST = { isBackward: true };
 
-// With --salvage, status 2 only says that the log is damaged.
-export const hasStopped = ({ words }, { status }) => !(status < 2 || (status === 2 && words.includes('--salvage')));
+// Status 2 may only say that --salvage has passed damage, or that no record is known to match.
+export function hasStopped({ words }, { status, output, messages }) {
+  return status === 2 ? !words.includes('--salvage') && Boolean(output || !UNEVALUATED.test(messages)) : !(status < 2);
+}
 
 // Folded no-ops count neither here nor for --tail. NaN: the command has failed.
 async function countOf(query, run, ...more) {

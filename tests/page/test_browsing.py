@@ -115,6 +115,14 @@ def test_damage_is_named_and_read_past(desk):
 def test_a_search_says_that_names_are_unknown(desk):
     desk.drop(NODE / METADATA / f'{730:020}.log')
     assert 'name is unknown' in desk.view('Records', 'orders').messages
+    assert desk.view('Records', '--topic=tiny').status == 'unknown'
+
+
+def test_terms_count_together_and_name_their_mistakes(desk):
+    desk.drop(NODE)
+    desk.view('Records', 'isr<replicas')
+    assert len(downloaded(desk)) == 397
+    assert 'alter-configs' in desk.view('Records', 'operation=bogus').messages
 
 
 def test_a_search_folds_only_the_no_ops_that_it_matches(desk):
