@@ -237,7 +237,7 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	    !filter_follow_brokers(c->filter, in->path, c->dialect,
 	                           (struct kmeta_range){ c->filter->since.first, INT64_MAX })) {
 		kmeta_topics_free(names.topics);
-		return finding_memory(why);
+		return placement_failure(c->filter->placement, why);
 	}
 	status = stat_chosen(stats, in->path, options,
 	                     (struct stat_choice){ c->filter, &names, in->origin == ORIGIN_PIPE },

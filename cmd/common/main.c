@@ -149,6 +149,9 @@ int common_main(struct common *c, int argc, char **argv)
 	status = c->command->run(c, &why);
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->out.closed; i++)
 		input_hold(c, &c->inputs[i], common_report, c);
+	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->trouble; i++)
+		if ((status = extent_check(&c->inputs[i].extent, &why)) != KMETA_OK)
+			why.file = c->inputs[i].path;
 	say_truncation(c);
 	filters_say_left_out(c);
 	common_say_unknown(c);

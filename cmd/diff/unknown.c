@@ -45,8 +45,8 @@ static enum kmeta_status list_unknown_records(struct unknown_records *all, const
 			if (!w.record.control && w.record.type >= 0 &&
 			    !kmeta_schema_find(false, w.record.type, w.record.version))
 				keep_unknown_record(all, &w.record, balance);
-	log_walk_close(&w);
-	*why = w.why;
+	if (log_walk_close(&w, why) == KMETA_OK)
+		*why = w.why;
 	why->file = path;
 	return all->list.failed        ? finding_memory(why)
 	       : w.status == KMETA_END ? KMETA_OK

@@ -82,6 +82,7 @@ static void renew_names(struct dump *d)
 	names_close(&d->in.names);
 	kmeta_topics_free(d->in.topics);
 	d->in.topics = needs_topics(d) ? kmeta_topics_new() : NULL;
+	d->common.out.buffer.failed |= needs_topics(d) && !d->in.topics;
 	d->in.names =
 		(struct names){ .address = d->common.address,
 		                .topics = d->in.topics,
@@ -97,6 +98,16 @@ static void renew_names(struct dump *d)
 		kmeta_matcher_mark(d->matcher, d->in.topics);
 }
 
+/* The filter now leaves out records that it should not. */
+static void give_up_replicas(struct dump *d)
+{
+	struct kmeta_finding why;
+
+	placement_failure(d->common.filter->placement, &why);
+	common_report(&d->common, &why);
+	d->in.learns_replicas = false;
+}
+
 /* A log that is read forwards needs a first pass only up to a complete state. */
 static void follow_brokers(struct dump *d, int64_t first_offset)
 {
@@ -106,12 +117,14 @@ static void follow_brokers(struct dump *d, int64_t first_offset)
 	                            input_start(log) && !log->extent.has_snapshot_first;
 	const struct kmeta_range offsets = { first_offset,
 		                             is_forward_log ? first_offset : INT64_MAX };
+	const bool is_followed = filter_follow_brokers(d->common.filter, d->common.address,
+	                                               d->common.dialect, offsets);
 
-	d->common.out.buffer.failed |= !filter_follow_brokers(d->common.filter, d->common.address,
-	                                                      d->common.dialect, offsets);
 	d->in.learns_replicas =
 		d->common.filter->placement &&
 		(is_forward_log || d->options->follow || d->in.input->origin == ORIGIN_PIPE);
+	if (!is_followed)
+		give_up_replicas(d);
 }
 
 /* The files tell about the batches that the reader has skipped, and a later snapshot about lost ones. */
@@ -264,8 +277,8 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch, en
 	if (d->in.topics && names_may_change(&d->in.names, batch) && !crew_catch_up(d))
 		return false;
 	dump_enter_names(d, batch);
-	if (d->in.learns_replicas)
-		d->common.out.buffer.failed |= !learn_replicas(d, batch);
+	if (d->in.learns_replicas && !learn_replicas(d, batch))
+		give_up_replicas(d);
 	check_order(d, batch, belief != BELIEVED);
 	if (!d->in.is_backwards && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
 		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);

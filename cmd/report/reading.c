@@ -184,8 +184,8 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	r->complete_from = 0;
-	if (!(r->episodes = episodes_new(r->story, lines_of_episode(r))))
-		return finding_memory(why);
+	if (!(r->episodes = episodes_new(r->story, lines_of_episode(r), why)))
+		return KMETA_FAILED;
 	status = begin_lanes(r, why);
 	while (status == KMETA_OK &&
 	       (status = kmeta_story_next(r->story, &event, why)) == KMETA_OK) {

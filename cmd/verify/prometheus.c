@@ -187,20 +187,24 @@ static void put_metric(struct kmeta_buffer *out, const struct metric *metric,
 /* ---- collecting ---- */
 
 /* Returns the time in a checkpoint's header. -1: unknown. */
-static int64_t checkpoint_time(const char *file)
+static int64_t checkpoint_time(struct common *c, const char *file)
 {
 	struct log_walk w = {
 		.path = file, .window.regular = true, .stops_at_damage = true, .wants_control = true
 	};
+	struct kmeta_finding why;
 	int64_t time = -1;
 
 	if (log_walk_batch(&w) && log_walk_decoded(&w, 0))
 		time = fields_integer(&w.fields, "lastContainedLogTimestamp", -1);
-	log_walk_close(&w);
+	if (log_walk_close(&w, &why) != KMETA_OK) {
+		why.file = file;
+		common_report(c, &why);
+	}
 	return time;
 }
 
-static void look_at_checkpoint(struct metered *m)
+static void look_at_checkpoint(struct common *c, struct metered *m)
 {
 	const struct kmeta_point point = m->input->window.until;
 	const int64_t limit = point.kind == KMETA_POINT_OFFSET ? point.value : INT64_MAX;
@@ -211,7 +215,7 @@ static void look_at_checkpoint(struct metered *m)
 	    KMETA_OK)
 		m->checkpoint_end = -1;
 	else
-		m->checkpoint_time = checkpoint_time(file);
+		m->checkpoint_time = checkpoint_time(c, file);
 	free(file);
 }
 
@@ -262,7 +266,7 @@ static void meter_checked(void *context, const struct standing *s)
 	m->totals = s->totals;
 	m->end_offset = metered_end(v->logs.inputs[s->number], &s->totals);
 	m->has_failed = verify_is_failed(v, &s->verdict, &s->totals);
-	look_at_checkpoint(m);
+	look_at_checkpoint(&v->common, m);
 	m->milliseconds = clock_steady() - v->last_checked;
 	v->last_checked += m->milliseconds;
 }

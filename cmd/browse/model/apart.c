@@ -29,6 +29,7 @@ struct begin {
 static bool find_begin(const char *path, struct kmeta_seam *seam, struct begin *begin)
 {
 	struct log_walk w = { .path = path };
+	struct kmeta_finding ignored; /* then the file is shown as one piece */
 
 	*seam = (struct kmeta_seam){ 0 };
 	while (seam->side != KMETA_SIDE_LOG && log_walk_batch(&w)) {
@@ -37,8 +38,7 @@ static bool find_begin(const char *path, struct kmeta_seam *seam, struct begin *
 		if (kmeta_seam_take(seam, &w.batch) != before && before != KMETA_SIDE_CONTAINED)
 			*begin = (struct begin){ w.batch.position, w.batch.base_offset };
 	}
-	log_walk_close(&w);
-	return seam->is_whole && seam->end_offset >= 0;
+	return log_walk_close(&w, &ignored) == KMETA_OK && seam->is_whole && seam->end_offset >= 0;
 }
 
 static bool copy_part(int to, int from, int64_t begin, int64_t end)

@@ -152,8 +152,10 @@ enum kmeta_status events_read(struct events **events, struct kmeta_story *story,
 	struct kmeta_story_event event;
 	enum kmeta_status status = KMETA_OK;
 
-	if (!e || !(e->episodes = episodes_new(story, OF_LINE_KEPT)))
+	if (!e)
 		status = finding_memory(why);
+	else if (!(e->episodes = episodes_new(story, OF_LINE_KEPT, why)))
+		status = KMETA_FAILED;
 	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK) {
 		count_in_lanes(e, &event);
 		if (!episodes_add(e->episodes, &event, true))

@@ -32,11 +32,12 @@ static bool index_allows_partition(const struct partition_word *name, struct ind
 static bool put_named_partition(struct kmeta_buffer *out, struct kmeta_bytes word,
                                 struct index *index)
 {
+	struct kmeta_finding ignored; /* then the word stays as it was typed */
 	struct partition_word name;
 
-	if (!partition_word_parse(&name, word) || !index_allows_partition(&name, index))
+	if (!partition_word_parse(&name, word) || !index_allows_partition(&name, index) ||
+	    partition_words_look_up(&name, 1, index->address, &ignored) != KMETA_OK)
 		return false;
-	partition_words_look_up(&name, 1, index->address);
 	if (partition_word_is_meant(&name))
 		partition_word_put(out, &name);
 	return partition_word_is_meant(&name);

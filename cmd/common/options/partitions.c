@@ -38,10 +38,14 @@ static char *add_partition_words(struct common *c, struct respelling *r, const c
 
 static void respell_partitions(struct common *c, const struct respelling *r)
 {
+	struct kmeta_finding why;
+
 	/* The last of several segments stands for their directory. */
 	for (size_t i = 0; r->count && i < c->inputs_count; i++)
-		if (c->inputs[i].extent.next_segment < 0)
-			partition_words_look_up(r->words, r->count, c->inputs[i].path);
+		if (c->inputs[i].extent.next_segment < 0 &&
+		    partition_words_look_up(r->words, r->count, c->inputs[i].path, &why) !=
+		            KMETA_OK)
+			common_usage(c, "%s: %s", c->inputs[i].path, why.message);
 	for (size_t i = 0; i < r->count; i++) {
 		const struct partition_word *word = &r->words[i];
 

@@ -81,6 +81,7 @@ static void seek_in_path(struct seeking *s, const char *path)
 		              .release = s->common->dialect,
 		              .stops_at_damage = true,
 		              .wants_control = true };
+	struct kmeta_finding why;
 
 	if (s->is_unsure)
 		return;
@@ -89,7 +90,8 @@ static void seek_in_path(struct seeking *s, const char *path)
 	/* A log may end in zeros, or in a batch that is being written. */
 	s->is_unsure = s->count && w.status != KMETA_END && w.why.code != KMETA_ZERO_TAIL &&
 	               w.why.code != KMETA_TRUNCATED;
-	log_walk_close(&w);
+	if (log_walk_close(&w, &why) != KMETA_OK)
+		common_report(s->common, &why);
 }
 
 /* Begins with the checkpoints, newest first, which mostly end the search. */

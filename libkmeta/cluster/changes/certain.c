@@ -115,6 +115,7 @@ static struct record_survey survey_records(const char *log, struct kmeta_range o
 {
 	struct log_walk w = { .path = log, .window.offsets = &offsets, .stops_at_damage = true };
 	struct record_survey found = { 0 };
+	struct kmeta_finding ignored; /* the caller says that it cannot tell */
 
 	if (path_is_read_once(log))
 		return found;
@@ -129,8 +130,7 @@ static struct record_survey survey_records(const char *log, struct kmeta_range o
 			found.hash = table_hash(table_hash(found.hash, head, sizeof(head)),
 			                        w.record.value.data, w.record.value.size);
 		}
-	found.is_complete = w.status == KMETA_END;
-	log_walk_close(&w);
+	found.is_complete = log_walk_close(&w, &ignored) == KMETA_OK && w.status == KMETA_END;
 	return found;
 }
 

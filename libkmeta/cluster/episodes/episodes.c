@@ -4,15 +4,22 @@
 #include <sys/param.h>
 
 #include "cluster/episodes/kinds.h"
+#include "core/base/finding.h"
 #include "core/base/search.h"
 #include "core/print/json_writer.h"
 
-struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines)
+struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines,
+                              struct kmeta_finding *why)
 {
-	struct episodes *s = story_list_turns(story) ? calloc(1, sizeof(*s)) : NULL;
+	struct episodes *s;
 
-	if (!s)
-		return NULL;
+	if (story_list_turns(story, why) != KMETA_OK)
+		return nullptr;
+	s = calloc(1, sizeof(*s));
+	if (!s) {
+		finding_memory(why);
+		return nullptr;
+	}
 	s->story = story;
 	s->most_lines = most_lines;
 	earlier_prepare(s, "at the start");

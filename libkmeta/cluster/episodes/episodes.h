@@ -41,8 +41,9 @@ struct episodes_outcome {
 
 struct episodes;
 
-/* The story is borrowed. Each episode lists its events in up to "most_lines". NULL: out of memory. */
-struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines);
+/* The story is borrowed. Each episode lists its events in up to "most_lines". NULL: see "why". */
+struct episodes *episodes_new(struct kmeta_story *story, size_t most_lines,
+                              struct kmeta_finding *why);
 void episodes_free(struct episodes *s);
 
 /*

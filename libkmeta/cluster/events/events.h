@@ -39,8 +39,9 @@ KMETA_CHECKED bool story_watch_problems(struct kmeta_story *story);
 const struct event_harm *story_event_harm(const struct kmeta_story *story);
 const struct event_facts *story_event_facts(const struct kmeta_story *story);
 
-/* Call this before the first event, to get turns. False: out of memory. */
-KMETA_CHECKED bool story_list_turns(struct kmeta_story *story);
+/* Call this before the first event, to get turns. */
+KMETA_CHECKED enum kmeta_status story_list_turns(struct kmeta_story *story,
+                                                 struct kmeta_finding *why);
 
 /* The turns up to the end of the last event, or the remaining ones after the end of the story. */
 struct turn_list story_turns(const struct kmeta_story *story);

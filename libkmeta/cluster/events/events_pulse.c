@@ -77,8 +77,8 @@ enum gap_kind pulse_take_record(struct pulse *p, const struct kmeta_record *reco
 
 /* ---- before a range ---- */
 
-static bool learn_pulse(struct pulse *p, const char *path, const struct splice *splice,
-                        struct kmeta_range offsets)
+static enum kmeta_status learn_pulse(struct pulse *p, const char *path, const struct splice *splice,
+                                     struct kmeta_range offsets, struct kmeta_finding *why)
 {
 	struct log_walk w = { .path = path, .splice = splice, .window.offsets = &offsets };
 	int64_t next = offsets.first;
@@ -93,12 +93,12 @@ static bool learn_pulse(struct pulse *p, const char *path, const struct splice *
 			next = w.record.offset + 1;
 		}
 	p->time = next > offsets.last ? p->time : 0;
-	return log_walk_close(&w);
+	return log_walk_close(&w, why);
 }
 
 /* A bulk change may precede the range, so the search widens until it has enough no-ops. */
-bool pulse_look_back(struct pulse *p, const char *path, const struct splice *splice,
-                     int64_t end_offset)
+enum kmeta_status pulse_look_back(struct pulse *p, const char *path, const struct splice *splice,
+                                  int64_t end_offset, struct kmeta_finding *why)
 {
 	enum { FEWEST_RECORDS = 1 << 8, GROWTH = 16, MOST_RECORDS = 1 << 20 };
 	int64_t first = end_offset;
@@ -106,8 +106,9 @@ bool pulse_look_back(struct pulse *p, const char *path, const struct splice *spl
 	for (int64_t count = FEWEST_RECORDS;
 	     count <= MOST_RECORDS && first > 0 && p->count < KEPT_BEATS; count *= GROWTH) {
 		first = MAX(end_offset - count, 0);
-		if (!learn_pulse(p, path, splice, (struct kmeta_range){ first, end_offset - 1 }))
-			return false;
+		if (learn_pulse(p, path, splice, (struct kmeta_range){ first, end_offset - 1 },
+		                why) != KMETA_OK)
+			return KMETA_FAILED;
 	}
-	return true;
+	return KMETA_OK;
 }

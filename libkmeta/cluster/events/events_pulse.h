@@ -38,10 +38,11 @@ int64_t pulse_recent_stall(const struct pulse *pulse);
 enum gap_kind pulse_take_record(struct pulse *pulse, const struct kmeta_record *record);
 
 /*
- * Learns from the records before an offset, in the splice if that is not NULL. Unreadable ones only
- * leave the pulse unknown. False: out of memory.
+ * Learns from the records before an offset, in the splice if that is not NULL. Corrupt ones only
+ * leave the pulse unknown.
  */
-KMETA_CHECKED bool pulse_look_back(struct pulse *pulse, const char *path,
-                                   const struct splice *splice, int64_t end_offset);
+KMETA_CHECKED enum kmeta_status pulse_look_back(struct pulse *pulse, const char *path,
+                                                const struct splice *splice, int64_t end_offset,
+                                                struct kmeta_finding *why);
 
 #endif

@@ -39,12 +39,16 @@ void hole_tell(struct hole *hole, struct kmeta_finding *why)
 }
 
 /* Finds the pairs of consecutive batches that lie below an earlier pair. */
-static struct kmeta_range find_late_offsets(const char *path)
+static enum kmeta_status find_late_offsets(struct late_offsets *found, const char *path,
+                                           struct kmeta_finding *why)
 {
+	const uint64_t file = table_hash(0, path, strlen(path));
 	struct kmeta_range late = { INT64_MAX, INT64_MIN };
 	struct log_walk w = { .path = path };
 	int64_t previous = -1, next = -1, highest = INT64_MIN;
 
+	if (found->file == file)
+		return KMETA_OK;
 	while (log_walk_batch(&w)) {
 		if (w.batch.base_offset == next && previous < highest) {
 			late.first = MIN(late.first, previous);
@@ -55,36 +59,37 @@ static struct kmeta_range find_late_offsets(const char *path)
 		previous = w.batch.base_offset;
 		next = offset_after(w.batch.last_offset);
 	}
-	log_walk_close(&w);
-	return late;
+	if (log_walk_close(&w, why) != KMETA_OK)
+		return KMETA_FAILED;
+	*found = (struct late_offsets){ file, late };
+	return KMETA_OK;
 }
 
-/* True if the file later goes back into the gap before the batch, which then came from another place. */
-static bool is_displaced(struct hole *hole, const struct kmeta_batch *batch, int64_t expected)
+/* Sets "is_foreign" if the file later goes back into the gap before the batch, which then came from another place. */
+static enum kmeta_status check_displaced(struct hole *hole, const struct kmeta_batch *batch,
+                                         int64_t expected, struct kmeta_finding *why)
 {
-	const uint64_t file = table_hash(0, batch->file, strlen(batch->file));
 	struct log_walk w = { .path = batch->file };
-	bool is_found = false, was_inside = false;
+	bool was_inside = false;
 	int64_t next = 0;
 
 	if (path_is_read_once(batch->file))
-		return false;
-	if (hole->late.file != file)
-		hole->late = (struct late_offsets){ file, find_late_offsets(batch->file) };
+		return KMETA_OK;
+	if (find_late_offsets(&hole->late, batch->file, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (hole->late.range.last < expected || hole->late.range.first >= batch->base_offset)
-		return false;
-	while (!is_found && log_walk_batch(&w)) {
+		return KMETA_OK;
+	while (!hole->is_foreign && log_walk_batch(&w)) {
 		const int64_t offset = w.batch.base_offset;
 
 		if (w.batch.position > batch->position) {
 			/* One batch alone may have a flipped bit. */
-			is_found = was_inside && offset == next;
+			hole->is_foreign = was_inside && offset == next;
 			was_inside = offset >= expected && offset < batch->base_offset;
 		}
 		next = offset_after(w.batch.last_offset);
 	}
-	log_walk_close(&w);
-	return is_found;
+	return log_walk_close(&w, why);
 }
 
 /* Every record takes bytes, so a smaller leap can be the damage alone. */
@@ -94,8 +99,9 @@ static bool fits_damage(const struct hole *hole, const struct kmeta_batch *batch
 	       batch->base_offset - expected <= batch->position - hole->position;
 }
 
-bool hole_ends_with(struct hole *hole, const struct kmeta_batch *batch, int64_t expected,
-                    enum belief belief, bool can_reread)
+enum kmeta_status hole_ends_with(struct hole *hole, const struct kmeta_batch *batch,
+                                 int64_t expected, enum belief belief, bool can_reread,
+                                 struct kmeta_finding *why)
 {
 	const bool continues =
 		is_in_file(hole, batch->file) && batch->base_offset == hole->refused_end;
@@ -103,16 +109,18 @@ bool hole_ends_with(struct hole *hole, const struct kmeta_batch *batch, int64_t 
 
 	if (!continues || (!hole->is_foreign && belief == BELIEVED)) {
 		if (fits_damage(hole, batch, expected))
-			return true;
-		hole->is_foreign = belief == BELIEVED && can_reread && batch->position > 0 &&
-		                   batch->base_offset > expected &&
-		                   is_displaced(hole, batch, expected);
+			return KMETA_OK;
+		hole->is_foreign = false;
+		if (belief == BELIEVED && can_reread && batch->position > 0 &&
+		    batch->base_offset > expected &&
+		    check_displaced(hole, batch, expected, why) != KMETA_OK)
+			return KMETA_FAILED;
 		if (belief == BELIEVED && !hole->is_foreign)
-			return true;
+			return KMETA_OK;
 	}
 	belief_describe_jump(&jump, KMETA_MISSING_RECORDS, expected, batch->base_offset, false);
 	finding_locate(&jump, batch->file, batch->position, expected);
 	hole_add_damage(hole, &jump);
 	hole->refused_end = offset_after(batch->last_offset);
-	return false;
+	return KMETA_DAMAGED;
 }

@@ -36,10 +36,11 @@ static inline void hole_close(struct hole *hole)
 }
 
 /*
- * Judges a batch that does not begin at the expected offset. False: its offset is wrong, and it is now
+ * Judges a batch that does not begin at the expected offset. DAMAGED: its offset is wrong, and it is now
  * a part of the damage. "can_reread": its file can be read again.
  */
-bool hole_ends_with(struct hole *hole, const struct kmeta_batch *batch, int64_t expected,
-                    enum belief belief, bool can_reread);
+KMETA_CHECKED enum kmeta_status hole_ends_with(struct hole *hole, const struct kmeta_batch *batch,
+                                               int64_t expected, enum belief belief,
+                                               bool can_reread, struct kmeta_finding *why);
 
 #endif

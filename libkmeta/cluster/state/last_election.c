@@ -10,12 +10,16 @@
 #include "core/base/finding.h"
 #include "core/base/path.h"
 
-/* Any other failure only leaves the election unknown. */
-static enum kmeta_status fail_for_memory(enum kmeta_status status, const struct kmeta_finding *met,
+/* A corrupt or denied file, or a bad disk, only leaves the election unknown. */
+static enum kmeta_status fail_for_system(enum kmeta_status status, const struct kmeta_finding *met,
                                          struct kmeta_finding *why)
 {
-	return status == KMETA_FAILED && met->code == KMETA_OUT_OF_MEMORY ? finding_memory(why)
-	                                                                  : KMETA_OK;
+	if (status != KMETA_FAILED || !finding_is_of_system(met) ||
+	    stream_is_disk_error(met->system_error))
+		return KMETA_OK;
+	*why = *met;
+	why->file = nullptr;
+	return KMETA_FAILED;
 }
 
 enum kmeta_status last_election_take(struct kmeta_image *image, const struct kmeta_batch *batch,
@@ -36,7 +40,7 @@ enum kmeta_status last_election_take(struct kmeta_image *image, const struct kme
 	if (status == KMETA_OK && !strcmp(fields.schema->name, "LEADER_CHANGE"))
 		status = rule_take_election(image, &fields, batch->epoch, &met);
 	kmeta_fields_release(&fields);
-	return fail_for_memory(status, &met, why);
+	return fail_for_system(status, &met, why);
 }
 
 /* The first batch of an epoch is its election. END: the epoch may begin in an earlier segment. */
@@ -50,7 +54,7 @@ static enum kmeta_status recall_in_segment(struct kmeta_image *image, const char
 	enum kmeta_status status = file_open(&file, path, path, &file_whole, true, false, &met);
 
 	if (status != KMETA_OK)
-		return fail_for_memory(status, &met, why);
+		return fail_for_system(status, &met, why);
 	file_seek_epoch(&file, epoch);
 	while ((status = file_next(&file, &batch, &met)) == KMETA_DAMAGED ||
 	       (status == KMETA_OK && batch.epoch < epoch))
@@ -59,7 +63,7 @@ static enum kmeta_status recall_in_segment(struct kmeta_image *image, const char
 	    batch.base_offset < image->moment.end_offset)
 		status = last_election_take(image, &batch, why);
 	else
-		status = fail_for_memory(status, &met, why);
+		status = fail_for_system(status, &met, why);
 	file_close(&file);
 	return status == KMETA_OK && !has_earlier && image->quorum.leader < 0 ? KMETA_END : status;
 }
@@ -85,7 +89,7 @@ static enum kmeta_status read_quorum_state(struct kmeta_image *image, const char
 	}
 	quorum_state_release(&state);
 	side_text_release(&text);
-	return fail_for_memory(status, &met, why);
+	return fail_for_system(status, &met, why);
 }
 
 static enum kmeta_status recall_in_directory(struct kmeta_image *image, const char *path,
@@ -96,7 +100,7 @@ static enum kmeta_status recall_in_directory(struct kmeta_image *image, const ch
 	enum kmeta_status status = logdir_open(&dir, path, true, &met);
 
 	if (status != KMETA_OK)
-		return fail_for_memory(status, &met, why);
+		return fail_for_system(status, &met, why);
 	status = KMETA_END;
 	for (size_t i = dir.segments.count; status == KMETA_END && i-- > 0;)
 		if (dir.segments.at[i].offset < image->moment.end_offset)
@@ -122,7 +126,7 @@ static enum kmeta_status recall_in_splice(struct kmeta_image *image, const struc
 		return KMETA_OK;
 	status = splice_next_in(&reader, part, &batch, &met);
 	status = status == KMETA_OK ? last_election_take(image, &batch, why)
-	                            : fail_for_memory(status, &met, why);
+	                            : fail_for_system(status, &met, why);
 	splice_close(&reader);
 	return status;
 }

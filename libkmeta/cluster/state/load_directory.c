@@ -75,18 +75,20 @@ static bool starts_late(const struct loader *l, const struct logdir *dir)
 	return !l->options.from_log && dir->segments.count && !is_followed(dir, 0);
 }
 
-static bool precedes_log(const struct loader *l, const struct logdir *dir, const char *path)
+/* END: the point precedes the log. */
+static enum kmeta_status find_point_in_log(const struct loader *l, const struct logdir *dir,
+                                           const char *path)
 {
 	const struct kmeta_range all = { 0, INT64_MAX };
 	struct log_walk w = { .path = path, .splice = l->extras.splice, .window.offsets = &all };
-	bool precedes;
+	const bool precedes = l->point.kind == KMETA_POINT_TIME
+	                              ? log_walk_batch(&w) && source_is_past(&l->point, &w.batch)
+	                              : l->point.kind == KMETA_POINT_OFFSET &&
+	                                        l->point.value < dir->segments.at[0].offset;
 
-	if (l->point.kind != KMETA_POINT_TIME)
-		return l->point.kind == KMETA_POINT_OFFSET &&
-		       l->point.value < dir->segments.at[0].offset;
-	precedes = log_walk_batch(&w) && source_is_past(&l->point, &w.batch);
-	log_walk_close(&w);
-	return precedes;
+	if (log_walk_close(&w, l->why) != KMETA_OK)
+		return KMETA_FAILED;
+	return precedes ? KMETA_END : KMETA_OK;
 }
 
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
@@ -132,8 +134,11 @@ static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir,
 	if (status != KMETA_OK || l->image->moment.end_offset || !starts_late(l, dir) ||
 	    l->point.kind == KMETA_POINT_END)
 		return status;
-	if (rewinds && !is_start && (l->extras.begins_replay || !precedes_log(l, dir, path)))
-		return loader_begin_run(l, dir, path, first);
+	if (rewinds && !is_start) {
+		status = l->extras.begins_replay ? KMETA_OK : find_point_in_log(l, dir, path);
+		if (status != KMETA_END)
+			return status == KMETA_OK ? loader_begin_run(l, dir, path, first) : status;
+	}
 	return l->options.nearest ? load_nearest(l, dir) : KMETA_OK;
 }
 
@@ -275,8 +280,7 @@ enum kmeta_status loader_read_directory(struct loader *l, const char *path)
 		status = blame_permission(l, &dir, status);
 		logdir_release(&dir);
 	}
-	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot &&
-	    !old_settings_look_back(l->image, path, l->options.dialect))
-		return finding_memory(l->why);
+	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot)
+		return old_settings_look_back(l->image, path, l->options.dialect, l->why);
 	return status;
 }

@@ -3,6 +3,7 @@
 #include "cluster/state/old_settings.h"
 
 #include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "core/log/log_walk.h"
 #include "core/log/source.h"
 #include "core/record/decode.h"
@@ -287,7 +288,8 @@ static bool has_fenced_broker(const struct kmeta_image *image)
 	return false;
 }
 
-bool old_settings_look_back(struct kmeta_image *image, const char *directory, const char *dialect)
+enum kmeta_status old_settings_look_back(struct kmeta_image *image, const char *directory,
+                                         const char *dialect, struct kmeta_finding *why)
 {
 	const int64_t base = image->past.base.end_offset;
 	const struct kmeta_range offsets = { base > RECORDS_LOOKED_BACK ? base - RECORDS_LOOKED_BACK
@@ -295,21 +297,24 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 		                             image->moment.end_offset };
 	struct log_walk w = { .path = directory, .window.offsets = &offsets, .release = dialect };
 	struct look_back k = { .image = image, .fields = &w.fields };
+	enum kmeta_status status;
 	bool room;
 
 	if (!has_topic_settings(image) && !(image->past.has_base && has_fenced_broker(image)))
-		return true;
+		return KMETA_OK;
 	k.seen = kmeta_image_new();
 	room = k.seen;
 	while (room && log_walk_next(&w, looked_back_types))
 		if (w.record.offset < image->moment.end_offset &&
 		    source_belief(w.source) < CONTRADICTED)
 			room = look_back_at_fields(&k, w.record.type);
-	room = log_walk_close(&w) && room && take_what_was_missed(&k);
+	status = log_walk_close(&w, why);
+	if (status == KMETA_OK && !(room && take_what_was_missed(&k)))
+		status = finding_memory(why);
 	kmeta_image_free(k.seen);
 	kmeta_image_free(k.missed);
 	kmeta_image_free(k.users);
 	kmeta_image_free(k.recorded);
 	byte_set_release(&k.fresh);
-	return room;
+	return status;
 }

@@ -35,9 +35,10 @@ KMETA_CHECKED bool old_settings_note_user(struct kmeta_image *image,
 
 /*
  * Adds what the log before the checkpoint tells, as far as it can be read: the old settings in the
- * checkpoint, and the deletions that a fenced broker has missed. False: out of memory.
+ * checkpoint, and the deletions that a fenced broker has missed.
  */
-KMETA_CHECKED bool old_settings_look_back(struct kmeta_image *image, const char *directory,
-                                          const char *dialect);
+KMETA_CHECKED enum kmeta_status old_settings_look_back(struct kmeta_image *image,
+                                                       const char *directory, const char *dialect,
+                                                       struct kmeta_finding *why);
 
 #endif

@@ -84,39 +84,44 @@ static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
 	return ahead_batch(s->reader, &s->batch, why);
 }
 
-/* False: the batch is old, or a part of the damage. */
-static bool is_next_in_log(struct steps *s)
+/* DAMAGED, without a finding: the batch is old, or a part of the damage. */
+static enum kmeta_status check_next_in_log(struct steps *s, struct kmeta_finding *why)
 {
 	const struct kmeta_batch *batch = &s->batch;
 	const enum belief belief = ahead_belief(s->reader);
 
 	if (batch->base_offset == s->end_offset || (!s->end_offset && batch_is_start(batch)))
-		return true;
+		return KMETA_OK;
 	/* The last offset of a corrupt batch may have overflowed. */
 	if (MAX(batch->base_offset, batch->last_offset) < s->end_offset) {
 		if (s->is_seeking && belief == BELIEVED)
 			hole_close(&s->hole);
-		return false;
+		return KMETA_DAMAGED;
 	}
 	if (s->seeks_exactly)
-		return false;
+		return KMETA_DAMAGED;
 	if (batch->base_offset < s->end_offset && s->is_seeking && belief < CONTRADICTED)
-		return true;
-	return hole_ends_with(&s->hole, batch, s->end_offset, belief, s->can_reread);
+		return KMETA_OK;
+	return hole_ends_with(&s->hole, batch, s->end_offset, belief, s->can_reread, why);
 }
 
 /* Reads up to the next batch of the log. DAMAGED: a finding that hides no record. */
 static enum kmeta_status read_in_order(struct steps *s, struct kmeta_finding *why)
 {
 	for (bool has_batch = s->phase == PHASE_PLACE;; has_batch = false) {
-		const enum kmeta_status status = has_batch ? KMETA_OK : steps_read(s, why);
+		enum kmeta_status status = has_batch ? KMETA_OK : steps_read(s, why);
 
 		s->phase = PHASE_READ;
-		if (status == KMETA_DAMAGED && kmeta_code_severity(why->code) == KMETA_ERROR)
+		if (status == KMETA_OK) {
+			status = check_next_in_log(s, why);
+			if (status != KMETA_DAMAGED)
+				return status;
+		} else if (status == KMETA_DAMAGED &&
+		           kmeta_code_severity(why->code) == KMETA_ERROR) {
 			hole_add_damage(&s->hole, why);
-		else if (status == KMETA_OK ? is_next_in_log(s)
-		                            : status != KMETA_DAMAGED || !s->is_seeking)
+		} else if (status != KMETA_DAMAGED || !s->is_seeking) {
 			return status;
+		}
 	}
 }
 

@@ -36,6 +36,9 @@ void finding_locate(struct kmeta_finding *why, const char *file, int64_t positio
 /* True for codes after which the call cannot go on, so that the rest of the input was not read. */
 bool finding_is_fatal(enum kmeta_code code);
 
+/* True if memory ran out, or after a read error such as EIO or EMFILE. That says nothing about the input. */
+bool finding_is_of_system(const struct kmeta_finding *why);
+
 /* True for faults of a segment at which Kafka truncates the log when it starts (LogLoader). */
 bool finding_cuts_log(enum kmeta_code code);
 

@@ -10,17 +10,17 @@
 enum { NEAR_OFFSETS = 7200 }; /* the no-ops of an hour */
 
 /* Returns the first valid batch with one of these offsets and times. */
-static struct log_mark find_timed_batch(const char *path, struct kmeta_range offsets,
+static struct log_mark find_timed_batch(struct extent *log, struct kmeta_range offsets,
                                         struct kmeta_range times)
 {
 	struct log_walk w = {
-		.path = path,
+		.path = log->path,
 		.window = { .offsets = &offsets, .times = &times, .flags = SOURCE_BY_INDEX }
 	};
 	const struct log_mark mark =
 		log_walk_batch(&w) ? log_mark_before(&w.batch) : LOG_MARK_UNKNOWN;
 
-	log_walk_close(&w);
+	extent_close_walk(log, &w);
 	return mark;
 }
 
@@ -38,7 +38,7 @@ static bool may_go_back(struct extent *log, struct log_mark from)
 	for (int64_t step = NEAR_OFFSETS;
 	     step < log->end.offset - from.offset && step < INT64_MAX / 2; step += step / 2) {
 		const struct log_mark sample = find_timed_batch(
-			log->path, (struct kmeta_range){ from.offset + step, INT64_MAX }, any);
+			log, (struct kmeta_range){ from.offset + step, INT64_MAX }, any);
 
 		if (sample.time < latest)
 			return true;
@@ -55,20 +55,20 @@ bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time)
 	if (time <= 0 || time == INT64_MAX || !extent_read_start(log) || log->has_snapshot_first)
 		return false;
 	later = (struct kmeta_range){ time + 1, INT64_MAX };
-	step->passed = find_timed_batch(log->path, rest, later);
+	step->passed = find_timed_batch(log, rest, later);
 	if (step->passed.time <= time)
 		return false;
 	rest.first = step->passed.offset;
 	if ((step->passed.time - time < LONGEST_PAUSE || time < log->start.time) &&
 	    rest.first < INT64_MAX - NEAR_OFFSETS && !may_go_back(log, step->passed))
 		rest.last = rest.first + NEAR_OFFSETS;
-	step->back = find_timed_batch(log->path, rest, (struct kmeta_range){ 1, time });
+	step->back = find_timed_batch(log, rest, (struct kmeta_range){ 1, time });
 	if (step->back.offset < 0)
 		return false;
 	for (struct log_mark back = step->back; back.offset >= rest.first;
-	     back = find_timed_batch(log->path, rest, (struct kmeta_range){ 1, time })) {
-		step->again = find_timed_batch(
-			log->path, (struct kmeta_range){ back.offset, INT64_MAX }, later);
+	     back = find_timed_batch(log, rest, (struct kmeta_range){ 1, time })) {
+		step->again = find_timed_batch(log, (struct kmeta_range){ back.offset, INT64_MAX },
+		                               later);
 		if (step->again.offset <= back.offset) {
 			step->again = extent_read_end(log, true) ? log->end : LOG_MARK_UNKNOWN;
 			break;

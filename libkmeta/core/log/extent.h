@@ -5,6 +5,8 @@
 
 #include "core/log/sequence.h"
 
+struct log_walk;
+
 /* Each part is read when it is first asked for, so that opening an input stays cheap. */
 struct extent {
 	const char *path; /* is borrowed */
@@ -12,6 +14,7 @@ struct extent {
 	bool is_of_server; /* set by the caller: a copy of a running quorum */
 	int64_t next_segment; /* set by the caller: the name of the segment that follows this file; -1: none */
 	bool knows_start, knows_end;
+	struct kmeta_finding failure; /* of the system in any call; see extent_check() */
 
 	/* Set by both extent_read_start() and extent_read_end(). */
 	bool is_snapshot; /* it has no log: one snapshot, or a directory without segments */
@@ -36,6 +39,12 @@ struct extent {
 
 void extent_begin(struct extent *e, const char *path);
 
+/* FAILED: a call has failed as a log_walk does, so its "no" or "unknown" is not the input's answer. */
+KMETA_CHECKED enum kmeta_status extent_check(const struct extent *e, struct kmeta_finding *why);
+
+/* Closes a walk over its log, and keeps a failure for extent_check(). */
+void extent_close_walk(struct extent *e, struct log_walk *w);
+
 /* False: no batch of a log can be read there, or it is a pipe. */
 bool extent_read_start(struct extent *e);
 
@@ -49,7 +58,7 @@ bool extent_read_end(struct extent *e, bool at_any_cost);
 bool extent_is_cut_snapshot(const char *path);
 
 /* Returns the moment of the newest checkpoint of a directory that is not after the point. */
-struct log_mark extent_checkpoint(const struct extent *e, struct kmeta_point point);
+struct log_mark extent_checkpoint(struct extent *e, struct kmeta_point point);
 
 /*
  * Finds where the log reaches a time: after the last batch before the first one that is not earlier, or

@@ -3,6 +3,7 @@
 #include "core/log/log_walk.h"
 
 #include "core/base/finding.h"
+#include "core/base/path.h"
 #include "core/log/source.h"
 
 static enum kmeta_status open_log_walk(struct log_walk *w)
@@ -75,9 +76,29 @@ bool log_walk_next(struct log_walk *w, uint64_t types)
 	return true;
 }
 
-bool log_walk_close(struct log_walk *w)
+enum kmeta_status log_walk_close(struct log_walk *w, struct kmeta_finding *why)
 {
+	const bool has_failed = w->status == KMETA_FAILED && finding_is_of_system(&w->why);
+
+	if (has_failed) {
+		*why = w->why;
+		finding_detach(why, w->path ? w->path : "");
+	}
 	kmeta_source_close(w->source);
 	kmeta_fields_release(&w->fields);
-	return w->status != KMETA_FAILED || w->why.code != KMETA_OUT_OF_MEMORY;
+	return has_failed ? KMETA_FAILED : KMETA_OK;
+}
+
+enum kmeta_status log_walk_list(struct logdir *dir, const char *path, struct kmeta_finding *why)
+{
+	struct kmeta_finding fault = { .code = KMETA_SOUND };
+
+	if (path_is_directory(path) && logdir_open(dir, path, true, &fault) == KMETA_OK)
+		return KMETA_OK;
+	*dir = (struct logdir){};
+	if (!finding_is_of_system(&fault))
+		return KMETA_OK;
+	*why = fault;
+	finding_detach(why, path);
+	return KMETA_FAILED;
 }

@@ -27,7 +27,7 @@ struct log_walk {
 	bool is_in_batch;
 };
 
-/* Reads the next valid batch. */
+/* Reads the next valid batch. False: the end, or a failure, which only the close tells apart. */
 bool log_walk_batch(struct log_walk *w);
 
 /* Reads the next record of the batch, without decoding it. A corrupt record ends its batch. */
@@ -39,7 +39,14 @@ bool log_walk_decoded(struct log_walk *w, uint64_t types);
 /* The same in any batch. Runs of no-ops are skipped. */
 bool log_walk_next(struct log_walk *w, uint64_t types);
 
-/* False: the walk has ended because memory ran out. */
-bool log_walk_close(struct log_walk *w);
+/*
+ * FAILED: memory ran out or the system could not read, so that the walk has not seen all. "why" then has
+ * no file. What is wrong with the input itself, such as a missing file, is no failure: its reader reports it.
+ */
+KMETA_CHECKED enum kmeta_status log_walk_close(struct log_walk *w, struct kmeta_finding *why);
+
+/* Lists a directory for such walks, and fails as their close does. Any other path has no files. */
+KMETA_CHECKED enum kmeta_status log_walk_list(struct logdir *dir, const char *path,
+                                              struct kmeta_finding *why);
 
 #endif

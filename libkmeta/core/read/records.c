@@ -55,14 +55,16 @@ static struct file_window window_of_reader(const struct kmeta_records_options *o
 	return w;
 }
 
-/* A change of a partition need not name its replicas. False: out of memory. */
-static bool follow_reader_brokers(struct kmeta_records *r)
+/* A change of a partition need not name its replicas. */
+static enum kmeta_status follow_reader_brokers(struct kmeta_records *r, struct kmeta_finding *why)
 {
 	const struct record_scan *s = &r->scan;
 
-	return !s->filter ||
-	       filter_follow_brokers(s->filter, s->path, r->release,
-	                             (struct kmeta_range){ s->wanted.offsets.first, INT64_MAX });
+	if (!s->filter ||
+	    filter_follow_brokers(s->filter, s->path, r->release,
+	                          (struct kmeta_range){ s->wanted.offsets.first, INT64_MAX }))
+		return KMETA_OK;
+	return placement_failure(s->filter->placement, why);
 }
 
 static enum kmeta_status set_up_reader(struct kmeta_records *r, const char *address,
@@ -96,10 +98,9 @@ static enum kmeta_status set_up_reader(struct kmeta_records *r, const char *addr
 	r->release = options->dialect ? string_format("%s", options->dialect) : nullptr;
 	r->text = kmeta_text_new();
 	r->finder = kmeta_printer_new(KMETA_LINE_TEXT, 0);
-	if (!r->text || !r->finder || (options->dialect && !r->release) ||
-	    !follow_reader_brokers(r))
+	if (!r->text || !r->finder || (options->dialect && !r->release))
 		return finding_memory(why);
-	return record_scan_open(s, why);
+	return follow_reader_brokers(r, why) == KMETA_OK ? record_scan_open(s, why) : KMETA_FAILED;
 }
 
 enum kmeta_status kmeta_records_open(struct kmeta_records **records, const char *address,
@@ -303,10 +304,12 @@ enum kmeta_status kmeta_records_wait(struct kmeta_records *records, int millisec
 	/* Kafka may have written a snapshot meanwhile. */
 	names_close(&s->names);
 	/* A withdrawn record may have deleted or moved a topic. */
-	if (status != KMETA_DAMAGED ||
-	    (record_scan_renew_names(s) && follow_reader_brokers(records)))
+	if (status != KMETA_DAMAGED)
 		return status;
-	status = finding_memory(why);
+	status = record_scan_renew_names(s) ? follow_reader_brokers(records, why)
+	                                    : finding_memory(why);
+	if (status == KMETA_OK)
+		return KMETA_DAMAGED;
 	records->failure = *why;
 	return status;
 }

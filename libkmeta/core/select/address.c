@@ -206,7 +206,8 @@ enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **p
 		return finding_memory(why);
 	extent_begin(&extent, *path);
 	if (!address[size] ||
-	    address_point(&extent, address + size + 1, now, false, point, why) == KMETA_OK)
+	    (address_point(&extent, address + size + 1, now, false, point, why) == KMETA_OK &&
+	     extent_check(&extent, why) == KMETA_OK))
 		return KMETA_OK;
 	why->file = address;
 	string_replace(path, NULL);

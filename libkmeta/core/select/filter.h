@@ -107,7 +107,8 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 
 /*
  * Lets the filter follow the partitions of its brokers through the log at a path, for these offsets. This
- * replaces an earlier call. A reader of a pipe or of later records calls filter_learn(). False: out of memory.
+ * replaces an earlier call. A reader of a pipe or of later records calls filter_learn(). False: see
+ * placement_failure().
  */
 KMETA_CHECKED bool filter_follow_brokers(struct kmeta_filter *filter, const char *path,
                                          const char *release, struct kmeta_range offsets);

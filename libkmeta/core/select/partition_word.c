@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/base/table.h"
@@ -39,10 +40,12 @@ void partition_word_put(struct kmeta_buffer *out, const struct partition_word *n
 }
 
 struct name_search {
+	enum kmeta_status status;
+	struct kmeta_finding *why;
 	struct table by_word, by_topic; /* each has the first name with such a key */
 	size_t open;                    /* how many words may still be partitions */
 	struct kmeta_topics *topics;    /* only those of "by_topic" */
-	bool has_topics;
+	bool has_topics, lacks_memory;
 	struct kmeta_buffer word;
 };
 
@@ -113,8 +116,10 @@ static void search_record_for_names(struct name_search *s, const struct kmeta_re
 		const struct kmeta_bytes topic = fields_bytes(fields, "name");
 
 		meet_topic_name(s, topic);
-		if (topic.size && is_sought_topic(s, topic))
-			s->has_topics |= kmeta_topics_learn(s->topics, record, fields);
+		if (topic.size && is_sought_topic(s, topic)) {
+			s->has_topics = true;
+			s->lacks_memory |= !kmeta_topics_learn(s->topics, record, fields);
+		}
 	} else if (record->type == KMETA_PARTITION_RECORD) {
 		meet_partition_record(s, fields);
 	} else if (record->type == KMETA_CONFIG_RECORD &&
@@ -128,32 +133,31 @@ static void search_path_for_names(struct name_search *s, const char *path)
 	const uint64_t naming = TYPE_BIT(TOPIC) | TYPE_BIT(CONFIG);
 	struct log_walk w = { .path = path };
 
-	if (path_is_read_once(path))
+	if (path_is_read_once(path) || s->status != KMETA_OK)
 		return;
 	while (s->open && log_walk_next(&w, naming | (s->has_topics ? TYPE_BIT(PARTITION) : 0)))
 		search_record_for_names(s, &w.record, &w.fields);
-	log_walk_close(&w);
+	s->status = log_walk_close(&w, s->why);
 }
 
 /* The newest snapshot mostly ends the search. The log has the topics of those after the oldest. */
 static void search_log_for_names(struct name_search *s, const char *path)
 {
-	struct kmeta_finding ignored; /* the command reports it */
 	struct logdir dir;
 
-	if (path_is_directory(path) && logdir_open(&dir, path, false, &ignored) == KMETA_OK) {
-		for (size_t i = dir.checkpoints.count; i-- > 0;)
-			if (!i || i + 1 == dir.checkpoints.count || !dir.segments.count ||
-			    dir.checkpoints.at[i - 1].offset < dir.segments.at->offset)
-				search_path_for_names(s, dir.checkpoints.at[i].path);
-		logdir_release(&dir);
-	}
+	s->status = log_walk_list(&dir, path, s->why);
+	for (size_t i = dir.checkpoints.count; i-- > 0;)
+		if (!i || i + 1 == dir.checkpoints.count || !dir.segments.count ||
+		    dir.checkpoints.at[i - 1].offset < dir.segments.at->offset)
+			search_path_for_names(s, dir.checkpoints.at[i].path);
+	logdir_release(&dir);
 	search_path_for_names(s, path);
 }
 
-void partition_words_look_up(struct partition_word *names, size_t count, const char *path)
+enum kmeta_status partition_words_look_up(struct partition_word *names, size_t count,
+                                          const char *path, struct kmeta_finding *why)
 {
-	struct name_search s = { .topics = kmeta_topics_new() };
+	struct name_search s = { .topics = kmeta_topics_new(), .why = why };
 	int64_t offset;
 	/* A segment gets the names of its topics from the files beside it. */
 	char *beside = logdir_segment_name(path, &offset)
@@ -171,9 +175,11 @@ void partition_words_look_up(struct partition_word *names, size_t count, const c
 		names[i].is_topic = first->is_topic;
 		names[i].exists = first->exists;
 	}
+	has_room = has_room && !s.lacks_memory && !s.word.failed;
 	free(beside);
 	table_release(&s.by_word);
 	table_release(&s.by_topic);
 	kmeta_topics_free(s.topics);
 	kmeta_buffer_release(&s.word);
+	return has_room ? s.status : finding_memory(why);
 }

@@ -19,7 +19,9 @@ bool partition_word_parse(struct partition_word *name, struct kmeta_bytes word);
  * Learns "is_topic" and "exists" from the snapshots and the log at a path, for all names in one pass. It
  * stops once all are topics, and reads nothing of a pipe.
  */
-void partition_words_look_up(struct partition_word *names, size_t count, const char *path);
+KMETA_CHECKED enum kmeta_status partition_words_look_up(struct partition_word *names, size_t count,
+                                                        const char *path,
+                                                        struct kmeta_finding *why);
 
 static inline bool partition_word_is_meant(const struct partition_word *name)
 {

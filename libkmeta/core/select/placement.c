@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "core/base/map.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
@@ -63,6 +64,7 @@ struct placed_plan {
 };
 
 struct placement {
+	struct kmeta_finding failure; /* of a walk; KMETA_SOUND: none */
 	const struct ranges *brokers;
 	struct table topics;
 	struct pool topic_pool;
@@ -553,7 +555,7 @@ static bool read_placed_snapshot(struct placement *p, const struct logdir_file *
 	p->end = snapshot->offset;
 	while (log_walk_batch(&w) && placement_learn(p, &w.batch))
 		is_whole = kmeta_batch_is_footer(&w.batch);
-	p->failed |= !log_walk_close(&w);
+	p->failed |= log_walk_close(&w, &p->failure) != KMETA_OK;
 	p->is_in_snapshot = false;
 	p->end = is_whole && p->end > end ? p->end : end;
 	return is_whole;
@@ -587,16 +589,15 @@ static void read_placed_log(struct placement *p, const char *path, const struct 
 			placement_skip(p, end);
 		}
 	}
-	p->failed |= !log_walk_close(&w);
+	p->failed |= log_walk_close(&w, &p->failure) != KMETA_OK;
 	/* A snapshot after missing records does not tell about those before them. */
 	catch_up_with_snapshots(p, dir, &next, p->end);
 }
 
 bool placement_read(struct placement *p, const char *path, struct kmeta_range offsets)
 {
-	struct kmeta_finding ignored; /* whoever reads the records reports it */
 	const char *name = port_basename(path);
-	struct logdir dir = { 0 };
+	struct logdir dir;
 	int64_t start = offsets.first;
 	char *folder = NULL;
 
@@ -604,10 +605,10 @@ bool placement_read(struct placement *p, const char *path, struct kmeta_range of
 		return true;
 	if (!path_is_directory(path) && logdir_segment_name(name, &start)) {
 		folder = string_format("%.*s.", (int)(name - path), path);
+		p->failed |= !folder;
 		path = folder ? folder : path;
 	}
-	if (path_is_directory(path) && logdir_open(&dir, path, false, &ignored) != KMETA_OK)
-		dir = (struct logdir){ 0 };
+	p->failed |= log_walk_list(&dir, path, &p->failure) != KMETA_OK;
 	start = start > offsets.first ? start : offsets.first;
 	for (size_t i = dir.checkpoints.count; p->end < 0 && i-- > 0;)
 		if (dir.checkpoints.at[i].offset <= start)
@@ -616,6 +617,14 @@ bool placement_read(struct placement *p, const char *path, struct kmeta_range of
 	logdir_release(&dir);
 	free(folder);
 	return !p->failed;
+}
+
+enum kmeta_status placement_failure(const struct placement *p, struct kmeta_finding *why)
+{
+	if (!p || p->failure.code == KMETA_SOUND)
+		return finding_memory(why);
+	*why = p->failure;
+	return KMETA_FAILED;
 }
 
 /* ---- answers ---- */

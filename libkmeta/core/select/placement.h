@@ -19,10 +19,13 @@ void placement_free(struct placement *p);
 /*
  * Learns what decides about the records with these offsets: from the snapshots and the log at a path,
  * or those beside a segment. It stops once it has a complete state at the last offset or later, since
- * no record can change an earlier answer. A later call reads on. False: out of memory.
+ * no record can change an earlier answer. A later call reads on. False: see placement_failure().
  */
 KMETA_CHECKED bool placement_read(struct placement *p, const char *path,
                                   struct kmeta_range offsets);
+
+/* Says why a call has returned false, or why there is no placement. Returns FAILED. */
+enum kmeta_status placement_failure(const struct placement *p, struct kmeta_finding *why);
 
 /* Learns from the next batch, unless it was read. False: out of memory. */
 KMETA_CHECKED bool placement_learn(struct placement *p, const struct kmeta_batch *batch);

@@ -225,7 +225,8 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 	    extent->end.offset >= 0)
 		w->since = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
 			                         .value = extent->end.offset };
-	return window_place_until(w, extent, why);
+	return window_place_until(w, extent, why) == KMETA_OK ? extent_check(extent, why)
+	                                                      : KMETA_FAILED;
 }
 
 /* Returns the offset at which the log reaches a time; "otherwise" if it does not, or cannot tell. */
@@ -295,14 +296,15 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	extent_begin(&extent, *path);
 	w.ends_at_point = true;
 	choose_day_of_until(&w, &extent, address + strlen(*path) + 1, now);
-	if (window_check_time(&extent, w.until, why) != KMETA_OK) {
-		why->file = address;
-		string_replace(path, NULL);
-		return KMETA_FAILED;
+	if (window_check_time(&extent, w.until, why) == KMETA_OK) {
+		window_settle(&w, &extent);
+		*until = w.until;
+		if (extent_check(&extent, why) == KMETA_OK)
+			return KMETA_OK;
 	}
-	window_settle(&w, &extent);
-	*until = w.until;
-	return KMETA_OK;
+	why->file = address;
+	string_replace(path, NULL);
+	return KMETA_FAILED;
 }
 
 static bool has_kafka_lock(const char *path, const char *name)
@@ -375,7 +377,7 @@ bool window_has_bounds(const struct window *w)
 }
 
 /* Returns up to where the input can answer. */
-static struct log_mark known_end(const struct window *w, const struct extent *extent)
+static struct log_mark known_end(const struct window *w, struct extent *extent)
 {
 	struct log_mark base;
 
@@ -481,9 +483,11 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 bool window_lacks_end(const struct window *w, const char *path, struct kmeta_finding *why)
 {
 	struct extent extent;
+	bool lacks;
 
 	extent_begin(&extent, path);
-	if (window_hold(w, &extent, why) <= WINDOW_FOLLOWS_LOSS || why->code != KMETA_OFFSET_GAP)
+	lacks = window_hold(w, &extent, why) > WINDOW_FOLLOWS_LOSS && why->code == KMETA_OFFSET_GAP;
+	if (!lacks && extent_check(&extent, why) == KMETA_OK)
 		return false;
 	why->file = path;
 	return true;

@@ -99,7 +99,7 @@ enum window_loss {
 enum window_loss window_hold(const struct window *w, struct extent *extent,
                              struct kmeta_finding *why);
 
-/* The same for a path, without corruption, which its reader reports. True: "why" has the loss. */
+/* The same for a path, without corruption, which its reader reports. True: "why" has the loss, or the failure to look for it. */
 bool window_lacks_end(const struct window *w, const char *path, struct kmeta_finding *why);
 
 /* The same for all records up to a point. */

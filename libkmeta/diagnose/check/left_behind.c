@@ -60,7 +60,8 @@ enum kmeta_status left_behind_look(struct left_behind *l, const char *directory,
 		*why = w.why;
 		finding_detach(why, directory);
 	}
-	log_walk_close(&w);
+	if (log_walk_close(&w, why) != KMETA_OK)
+		status = KMETA_FAILED;
 	kmeta_buffer_release(&key);
 	return status == KMETA_FAILED || w.status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }

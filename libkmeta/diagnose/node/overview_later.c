@@ -24,5 +24,5 @@ enum kmeta_status overview_replay_later(struct overview *r, int64_t from, struct
 		    kmeta_image_apply(image, &w.batch, &w.record, &w.fields, NULL, NULL, &w.why) ==
 		            KMETA_FAILED)
 			w.status = KMETA_FAILED;
-	return log_walk_close(&w) ? KMETA_OK : finding_memory(r->why);
+	return log_walk_close(&w, r->why);
 }

@@ -8,9 +8,11 @@
 
 /* ---- deletions that the logs show ---- */
 
+/* After a read error, the fate of a topic stays unknown. */
 static void read_removals(struct replicas *r, const struct disk *log, int64_t state_end)
 {
 	struct log_walk w = { .path = log->info.address };
+	struct kmeta_finding why;
 	int64_t next = 0;
 
 	while (log->files.segments.count && log_walk_batch(&w)) {
@@ -21,7 +23,8 @@ static void read_removals(struct replicas *r, const struct disk *log, int64_t st
 			byte_set_add(&r->removed, fields_bytes(&w.fields, "topicId"));
 	}
 	r->has_all_history |= w.status == KMETA_END && next > 0 && next >= state_end;
-	r->removed.failed |= !log_walk_close(&w);
+	r->removed.failed |=
+		log_walk_close(&w, &why) != KMETA_OK && why.code == KMETA_OUT_OF_MEMORY;
 }
 
 /* A node that was away still has the topics whose removal the others have dropped with their old segments. */

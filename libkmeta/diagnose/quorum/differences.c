@@ -10,34 +10,24 @@
 #include "diagnose/quorum/check_nodes.h"
 #include "diagnose/quorum/quorum.h"
 
-/* Reads the header of the batch that has this offset. False: the log has no such sound batch. */
-static bool read_batch_at(const struct kmeta_info *info, int64_t offset, struct kmeta_batch *batch)
-{
-	const struct kmeta_range only = { offset, offset };
-	struct log_walk w = { .path = info->address,
-		              .window.offsets = &only,
-		              .stops_at_damage = true };
-	const bool has = info->segments && offset >= info->start_offset && log_walk_batch(&w);
-
-	*batch = w.batch;
-	log_walk_close(&w);
-	return has;
-}
-
-static void find_end_in_batch(struct quorum *q, size_t n)
+static enum kmeta_status find_end_in_batch(struct quorum *q, size_t n, struct kmeta_finding *why)
 {
 	const struct kmeta_info *own = q->at[n], *leader = q->at[q->newest];
+	const struct kmeta_range last = { own->end_offset - 1, own->end_offset - 1 };
+	struct log_walk theirs = { .path = leader->address,
+		                   .window.offsets = &last,
+		                   .stops_at_damage = true };
 	struct standing *s = &q->standings[n];
-	struct kmeta_batch theirs;
 
 	s->ends_in_batch = own->end_offset > 0 &&
-	                   kmeta_info_common(leader, own) == own->end_offset &&
-	                   read_batch_at(leader, own->end_offset - 1, &theirs) &&
-	                   theirs.last_offset >= own->end_offset;
-	if (!s->ends_in_batch)
-		return;
-	s->apart_at = own->end_offset;
-	s->apart_from = (size_t)q->newest;
+	                   kmeta_info_common(leader, own) == own->end_offset && leader->segments &&
+	                   last.first >= leader->start_offset && log_walk_batch(&theirs) &&
+	                   theirs.batch.last_offset >= own->end_offset;
+	if (s->ends_in_batch) {
+		s->apart_at = own->end_offset;
+		s->apart_from = (size_t)q->newest;
+	}
+	return log_walk_close(&theirs, why);
 }
 
 static size_t number_of_disk(const struct quorum *q, const struct disk *disk)
@@ -86,26 +76,30 @@ enum kmeta_status quorum_find_differences(struct quorum *q, struct kmeta_finding
 {
 	const struct nodes_watcher watcher = { .differ = take_difference, .context = q };
 	struct node *nodes = calloc(q->count, sizeof(*nodes));
-	enum kmeta_status status;
+	enum kmeta_status status = KMETA_OK;
 	size_t count = 0;
 
 	if (!nodes)
 		return finding_memory(why);
 	if (q->newest >= 0)
 		add_compared(q, (size_t)q->newest, nodes, &count);
-	for (size_t n = 0; n < q->count; n++) {
+	for (size_t n = 0; n < q->count && status == KMETA_OK; n++) {
 		if ((int)n == q->newest)
 			continue;
 		add_compared(q, n, nodes, &count);
 		if (q->newest >= 0 && q->standings[n].is_node)
-			find_end_in_batch(q, n);
+			status = find_end_in_batch(q, n, why);
 	}
-	status = q->are_alike
-	                 ? KMETA_OK
-	                 : compare_nodes(nodes, count, q->asked->verifying.dialect, &watcher, why);
+	if (status == KMETA_OK && !q->are_alike)
+		status = compare_nodes(nodes, count, q->asked->verifying.dialect, &watcher, why);
 	free(nodes);
-	/* The standing of a disk says what cannot be read of it. */
-	return status == KMETA_OK || why->code != KMETA_OUT_OF_MEMORY ? KMETA_OK : KMETA_FAILED;
+	if (status == KMETA_OK || why->code == KMETA_OUT_OF_MEMORY)
+		return status;
+	/* The standing of a disk says what cannot be read of it, unless only this pass has failed. */
+	for (size_t n = 0; n < q->count; n++)
+		if (q->at[n]->unread.size || *q->at[n]->damage)
+			return KMETA_OK;
+	return finding_is_of_system(why) ? KMETA_FAILED : KMETA_OK;
 }
 
 bool quorum_is_odd_one_out(const struct quorum *q, size_t n)

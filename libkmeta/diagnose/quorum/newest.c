@@ -12,20 +12,19 @@ int log_end_order(struct log_end a, struct log_end b)
 	return order_by(a.epoch, b.epoch, order_by(a.offset, b.offset, 0));
 }
 
-struct log_end log_end_past_damage(const struct kmeta_info *info, const char *path)
+enum kmeta_status log_end_past_damage(struct log_end *newest, const struct kmeta_info *info,
+                                      const char *path, struct kmeta_finding *why)
 {
-	struct log_end newest = { info->last_epoch, info->end_offset };
 	struct log_walk w = { .path = path };
 
-	/* After a failure, the log ends where reading stopped. */
+	*newest = (struct log_end){ info->last_epoch, info->end_offset };
 	while (*info->damage && log_walk_batch(&w)) {
 		const struct log_end end = { w.batch.epoch, offset_after(w.batch.last_offset) };
 
-		if (source_belief(w.source) < CONTRADICTED && log_end_order(end, newest) > 0)
-			newest = end;
+		if (source_belief(w.source) < CONTRADICTED && log_end_order(end, *newest) > 0)
+			*newest = end;
 	}
-	log_walk_close(&w);
-	return newest;
+	return log_walk_close(&w, why);
 }
 
 int kmeta_info_compare(const struct kmeta_info *a, const struct kmeta_info *b)

@@ -13,7 +13,9 @@ struct log_end {
 /* Raft's order: below 0 if "a" is older, above 0 if it is newer. */
 int log_end_order(struct log_end a, struct log_end b);
 
-/* The end of the newest valid batch or snapshot of the log at "path", which "info" describes. */
-struct log_end log_end_past_damage(const struct kmeta_info *info, const char *path);
+/* Finds the end of the newest valid batch or snapshot of the log at "path", which "info" describes. */
+KMETA_CHECKED enum kmeta_status log_end_past_damage(struct log_end *newest,
+                                                    const struct kmeta_info *info, const char *path,
+                                                    struct kmeta_finding *why);
 
 #endif

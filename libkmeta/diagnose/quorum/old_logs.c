@@ -24,6 +24,7 @@ static enum other_voters others_among(const struct kmeta_info_voters *voters, in
 static void find_others_in(enum other_voters *others, const char *path, int32_t id)
 {
 	struct log_walk w = { .path = path, .wants_control = true };
+	struct kmeta_finding ignored; /* then the voters are unknown */
 
 	while (log_walk_next(&w, 0)) {
 		struct kmeta_fields voter;
@@ -36,7 +37,7 @@ static void find_others_in(enum other_voters *others, const char *path, int32_t 
 			if (fields_integer(&voter, "voterId", id) != id)
 				*others = OTHERS_VOTE;
 	}
-	if (!log_walk_close(&w))
+	if (log_walk_close(&w, &ignored) != KMETA_OK)
 		*others = OTHERS_UNKNOWN;
 }
 
@@ -88,7 +89,8 @@ static struct old_log read_old_log(const struct quorum *q, const struct disk *di
 		log.others = others_of_log(old, disk->node.id);
 	if (old->is_directory && (log.others == OTHERS_VOTE || disk_has_records(old)))
 		log.name = name;
-	log.end = log_end_past_damage(&old->info, path);
+	if (log_end_past_damage(&log.end, &old->info, path, &ignored) != KMETA_OK)
+		log.others = OTHERS_UNKNOWN;
 	disk_free(old);
 	return log;
 }

@@ -31,10 +31,10 @@ static enum kmeta_status find_batch(const struct copy *c, const char *name, int6
 	while (log_walk_batch(&w) &&
 	       (w.batch.last_offset < offset || w.batch.position + w.batch.size < position))
 		continue;
-	log_walk_close(&w);
+	if (log_walk_close(&w, why) == KMETA_OK)
+		*why = w.why;
 	free(path);
 	*batch = w.batch;
-	*why = w.why;
 	why->file = c->root;
 	return w.status;
 }

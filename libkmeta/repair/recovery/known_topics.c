@@ -28,12 +28,13 @@ static void know_topic(struct known_topics *k, struct kmeta_bytes id)
 static void know_topics_of_path(struct known_topics *k, const char *path)
 {
 	struct log_walk w = { .path = path };
+	struct kmeta_finding why;
 
 	if (path_is_read_once(path))
 		return;
 	while (log_walk_next(&w, TYPE_BIT(TOPIC) | TYPE_BIT(REMOVE_TOPIC)))
 		know_topic(k, fields_bytes(&w.fields, "topicId"));
-	k->ids->failed |= !log_walk_close(&w);
+	k->ids->failed |= log_walk_close(&w, &why) != KMETA_OK && why.code == KMETA_OUT_OF_MEMORY;
 }
 
 static void know_topics_of_disk(struct known_topics *k, const struct disk *disk)
