@@ -203,6 +203,8 @@ enum kmeta_status loader_read_segments(struct loader *l, const char *path)
 
 	if (!l->extras.begins_replay)
 		replay.point = l->point;
+	if (!l->extras.begins_replay && l->point.kind == KMETA_POINT_TIME && l->steps->source)
+		source_ignore_idle_steps(l->steps->source);
 	steps_follow(l->steps, l->image->moment.end_offset);
 	status = read_runs(l, &replay, path);
 	log_replay_release(&replay);

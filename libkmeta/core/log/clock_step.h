@@ -6,12 +6,16 @@
 #include "core/log/extent.h"
 
 struct clock_step {
-	struct log_mark passed; /* the first batch after the time */
-	struct log_mark back;   /* the next batch that is not after the time */
-	struct log_mark again;  /* the batch from which all are after the time, or the end */
+	int64_t passed;   /* the offset of the first batch after the time */
+	int64_t back;     /* that of the next batch that is not after the time */
+	int64_t again;    /* after the last such batch */
+	bool has_changes; /* more than no-ops lie between "passed" and "again" */
 };
 
-/* False: no step was found, or the input is a pipe or a snapshot. */
-bool clock_step_find(struct clock_step *step, struct extent *log, int64_t time);
+/*
+ * "times" has the time twice, or the two instants of a local time. False: there is no step, or the
+ * input is a pipe or a snapshot.
+ */
+bool clock_step_find(struct clock_step *step, struct extent *log, struct kmeta_range times);
 
 #endif

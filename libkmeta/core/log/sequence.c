@@ -2,6 +2,8 @@
 /* sequence.c: follows the headers of the batches that a reader passes, and tells which records are missing. */
 #include "core/log/sequence.h"
 
+#include <sys/param.h>
+
 #include "core/base/finding.h"
 #include "core/log/belief.h"
 #include "core/log/gaps.h"
@@ -62,4 +64,28 @@ void sequence_lose(struct sequence *s)
 {
 	s->before = s->next = LOG_MARK_UNKNOWN;
 	s->is_in_checkpoint = false;
+}
+
+static bool has_only_no_ops(const struct kmeta_batch *batch)
+{
+	struct kmeta_finding ignored; /* a corrupt record may be anything */
+	struct kmeta_cursor cursor = {};
+	struct kmeta_record record;
+	enum kmeta_status status;
+
+	do
+		status = kmeta_batch_next(batch, &cursor, &record, &ignored);
+	while (status == KMETA_OK && !record.control && record.type == KMETA_NO_OP_RECORD);
+	return status == KMETA_END;
+}
+
+void clock_trace_pass(struct clock_trace *t, const struct kmeta_batch *batch)
+{
+	if (batch->max_timestamp < t->last)
+		t->back = batch->base_offset;
+	t->last = batch->max_timestamp;
+	t->highest = MAX(t->highest, batch->max_timestamp);
+	if ((t->due && batch->base_offset != t->due) || !has_only_no_ops(batch))
+		t->changed = t->highest;
+	t->due = offset_after(batch->last_offset);
 }

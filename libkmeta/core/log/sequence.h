@@ -47,6 +47,17 @@ void sequence_pass(struct sequence *s, const struct kmeta_batch *batch, bool is_
 /* After damage nobody knows which offset comes next, and the damage itself is reported. */
 void sequence_lose(struct sequence *s);
 
+/* Follows the times of a log's batches, to tell whether more than no-ops came since it passed a time. */
+struct clock_trace {
+	int64_t due;  /* 0: no batch yet */
+	int64_t back; /* the offset of the last batch that was earlier than the one before it */
+	int64_t last, highest; /* times */
+	int64_t changed; /* the highest, when the last record came that is missing or no no-op */
+};
+
+/* Takes a valid batch. */
+void clock_trace_pass(struct clock_trace *t, const struct kmeta_batch *batch);
+
 static inline struct log_mark log_mark_before(const struct kmeta_batch *batch)
 {
 	return (struct log_mark){ batch->base_offset, batch->base_timestamp, batch->epoch, false };

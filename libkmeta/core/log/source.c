@@ -262,16 +262,24 @@ static bool has_unchecked_clock(const struct kmeta_source *s, struct kmeta_point
 	return until.kind == KMETA_POINT_TIME && s->is_read_once;
 }
 
+void source_ignore_idle_steps(struct kmeta_source *source)
+{
+	if (source->is_read_once)
+		source->ignores_idle_steps = true;
+}
+
 enum kmeta_status source_check_clock(const struct kmeta_source *source, struct kmeta_point until,
                                      const struct kmeta_batch *batch, struct kmeta_finding *why)
 {
 	if (!has_unchecked_clock(source, until) || batch->max_timestamp <= 0 ||
-	    source_is_past(&until, batch))
+	    source_is_past(&until, batch) ||
+	    (source->ignores_idle_steps && source->clock.changed <= until.value))
 		return KMETA_OK;
-	return finding_refuse(why, KMETA_BAD_ARGUMENT, batch->file,
-	                      "the time is ambiguous, because the controller's clock went back at "
-	                      "offset %lld; use an offset instead",
-	                      (long long)batch->base_offset);
+	return finding_refuse(
+		why, KMETA_BAD_ARGUMENT, batch->file,
+		"the time is ambiguous, because the controller's clock went back at "
+		"offset %lld; use an offset instead",
+		(long long)(source->ignores_idle_steps ? source->clock.back : batch->base_offset));
 }
 
 /* A pipe that follows a running node never ends. */
@@ -302,6 +310,7 @@ enum kmeta_status source_check_rest(struct kmeta_source *source, struct kmeta_po
 		/* An earlier offset is wrong, or of another file that was joined to the log. */
 		if (status == KMETA_DAMAGED || batch.base_offset < end)
 			continue;
+		clock_trace_pass(&source->clock, &batch);
 		if (source_check_clock(source, until, &batch, why) != KMETA_OK)
 			return KMETA_FAILED;
 		/* The log behind a snapshot begins before the snapshot was written. */
@@ -355,6 +364,8 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 		status = source->backwards
 		                 ? reverse_next(&source->reverse, &source->file, batch, why)
 		                 : file_next(&source->file, batch, why);
+		if (status == KMETA_OK && source->ignores_idle_steps)
+			clock_trace_pass(&source->clock, batch);
 		if (status == KMETA_OK && source_is_past(&source->until, batch)) {
 			source->ended = !source->backwards;
 			if (source->ended &&
@@ -432,13 +443,17 @@ enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_ba
 
 size_t source_take_no_ops(struct kmeta_source *source, struct no_op *run)
 {
+	size_t count;
+
 	if (source->spliced.splice)
 		return 0;
 	if (source->backwards)
 		return run ? 0 : reverse_skip_no_ops(&source->reverse);
-	return file_take_no_ops(
+	count = file_take_no_ops(
 		&source->file,
 		source->until.kind == KMETA_POINT_TIME ? source->until.value : INT64_MAX, run);
+	source->clock.due += (int64_t)count;
+	return count;
 }
 
 void kmeta_source_progress(const struct kmeta_source *source, int64_t *done, int64_t *total)

@@ -176,33 +176,43 @@ static void choose_day_of_until(struct window *w, struct extent *extent, const c
 		w->until.value = choose_last_day(range, bytes_of(text), &clock, !w->ends_at_point);
 }
 
-enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point point,
-                                    struct kmeta_finding *why)
+static enum kmeta_status refuse_step(const struct clock_step *step, int64_t time,
+                                     struct kmeta_finding *why)
 {
-	struct clock_step step;
-
-	if (point.kind != KMETA_POINT_TIME || !clock_step_find(&step, extent, point.value))
-		return KMETA_OK;
 	return finding_refuse(
 		why, KMETA_BAD_ARGUMENT, NULL,
 		"%s is ambiguous (@%lld or @%lld), because the controller's clock went back at "
 		"offset %lld; use an offset instead",
-		time_text(point.value).at, (long long)step.passed.offset,
-		(long long)step.again.offset, (long long)step.back.offset);
+		time_text(time).at, (long long)step->passed, (long long)step->again,
+		(long long)step->back);
+}
+
+enum kmeta_status window_check_since(const struct window *w, struct extent *extent,
+                                     struct kmeta_finding *why)
+{
+	const int64_t before = w->since.value - (w->since.value > 0);
+	struct clock_step step;
+
+	if (w->since.kind == KMETA_POINT_TIME &&
+	    clock_step_find(&step, extent, (struct kmeta_range){ before, before }) &&
+	    step.has_changes)
+		return refuse_step(&step, w->since.value, why);
+	return KMETA_OK;
 }
 
 enum kmeta_status window_place_until(struct window *w, struct extent *extent,
                                      struct kmeta_finding *why)
 {
+	const int64_t time = w->until.value;
 	struct clock_step step;
 
-	if (w->is_about_state || w->ends_at_point)
-		return window_check_time(extent, w->until, why);
-	if (w->until.kind == KMETA_POINT_TIME && clock_step_find(&step, extent, w->until.value))
-		w->until = step.again.offset < 0
-		                   ? (struct kmeta_point){ .kind = KMETA_POINT_END }
-		                   : (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
-			                                   .value = step.again.offset };
+	if (w->until.kind != KMETA_POINT_TIME ||
+	    !clock_step_find(&step, extent, (struct kmeta_range){ time, time }))
+		return KMETA_OK;
+	if (step.has_changes && (w->is_about_state || w->ends_at_point))
+		return refuse_step(&step, time, why);
+	if (!w->is_about_state)
+		w->until = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = step.again };
 	return KMETA_OK;
 }
 
@@ -296,7 +306,7 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	extent_begin(&extent, *path);
 	w.ends_at_point = true;
 	choose_day_of_until(&w, &extent, address + strlen(*path) + 1, now);
-	if (window_check_time(&extent, w.until, why) == KMETA_OK) {
+	if (window_place_until(&w, &extent, why) == KMETA_OK) {
 		window_settle(&w, &extent);
 		*until = w.until;
 		if (extent_check(&extent, why) == KMETA_OK)

@@ -53,13 +53,13 @@ KMETA_CHECKED enum kmeta_status window_resolve(struct window *w, struct extent *
                                                const char *since, const char *until, int64_t now,
                                                bool *is_of_since, struct kmeta_finding *why);
 
-/* FAILED: the log passes the time twice, so that two offsets fit it. */
-KMETA_CHECKED enum kmeta_status window_check_time(struct extent *extent, struct kmeta_point point,
-                                                  struct kmeta_finding *why);
+/* FAILED: the log passes the time of "since" twice, and the two states before it may differ. */
+KMETA_CHECKED enum kmeta_status window_check_since(const struct window *w, struct extent *extent,
+                                                   struct kmeta_finding *why);
 
 /*
  * If the log passes the time of "until" twice, a range of records ends at the last offset that fits, and
- * so loses none. FAILED: it is a point of state instead.
+ * so loses none. FAILED: it is a point of state instead, and the two states may differ.
  */
 KMETA_CHECKED enum kmeta_status window_place_until(struct window *w, struct extent *extent,
                                                    struct kmeta_finding *why);

@@ -103,7 +103,8 @@ def test_only_a_time_within_a_step_is_ambiguous():
     for number, dice in lots(100, lambda: len(seen) == 2):
         first, ahead, home = dice.randrange(1, 150), dice.choice([0, 30_000, 900_000]), Path(str(number))
         times = [TIME + 10_000 * offset + ahead * (first <= offset < first + 3) for offset in range(300)]
-        made.write_metadata(home, f'{0:020}.log', b''.join(batch([NO_OP], offset=n, time=time) for n, time in enumerate(times)))
+        made.write_metadata(home, f'{0:020}.log', b''.join(batch([made.producer_ids(1, n)], offset=n, time=time)
+                                                           for n, time in enumerate(times)))
         if dice.random() < 0.7:
             made.write_metadata(home, f'{0:020}.timeindex', time_index(times) + bytes(dice.choice([0, 1200])))
         asked = TIME + 10_000 * dice.randrange(300) + 5000
@@ -121,3 +122,32 @@ def test_a_step_after_an_outage_does_not_concern_a_time_in_the_outage():
     made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
     done = kmeta('dump', '-q', '--count', '--until=2023-11-15T00:00Z', 'node')
     assert (done.stdout, done.stderr) == ('2\n', '')
+
+
+def write_timed_log(*batches):
+    """Each is its time in seconds and a record, or None for one that is missing."""
+    log = [batch([each[1]], offset=n, time=TIME + 1000 * each[0]) for n, each in enumerate(batches) if each]
+    made.write_metadata(Path('node'), f'{0:020}.log', b''.join(log))
+    return next(Path('node').glob('*/*.log'))
+
+
+LEVEL, ORDERS = made.feature('metadata.version', 20), made.topic('orders', b'o' * 16)
+
+
+def test_a_step_that_is_corrected_at_once_is_found_far_after_the_time():
+    idle = [(second, NO_OP) for second in range(2, 9000)]
+    write_timed_log((0, LEVEL), (1, ORDERS), *idle, (5, made.remove_topic(b'o' * 16)), (9001, NO_OP))
+    assert 'is ambiguous (@6 or @9001)' in kmeta('topics', f'node@@{TIME + 5500}', statuses=(2,)).stderr
+    assert kmeta('dump', '--count', '--type=REMOVE_TOPIC', f'--until=@{TIME + 5500}', 'node').stdout == '1\n'
+
+
+@pytest.mark.parametrize(('between', 'status'), [((10, NO_OP), 0), ((10, made.producer_ids(1, 1)), 2), (None, 2)])
+def test_a_time_is_refused_only_if_the_two_states_can_differ(between, status):
+    segment = write_timed_log((0, LEVEL), (1, ORDERS), (9, NO_OP), between, (2, NO_OP), (11, made.remove_topic(b'o' * 16)))
+    for done in kmeta('topics', f'node@@{TIME + 5000}', statuses=None), piped(f'topics -- -@@{TIME + 5000}', segment):
+        assert (done.returncode, 'orders' in done.stdout, 'is ambiguous' in done.stderr) == (status, not status, bool(status))
+
+
+def test_the_end_is_the_time_of_the_last_batch():
+    write_timed_log((0, LEVEL), (30_000, NO_OP), (100, ORDERS), (101, NO_OP))
+    assert 'orders' in kmeta('dump', '--type=TOPIC', '--time=end-10s..', 'node').stdout
