@@ -6,21 +6,26 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "core/base/clock.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/select/filter.h"
 #include "diagnose/node/unpack.h"
 
+static bool point_needs_end(const char *point)
+{
+	return point && (filter_time_needs_end(point) || window_point_repeats(point, clock_now()));
+}
+
 /* A time of day, or end-10m, counts from the end of the log. */
 static bool has_time_from_end(const struct common *c)
 {
-	bool has = (c->since && filter_time_needs_end(c->since)) ||
-	           (c->until && filter_time_needs_end(c->until));
+	bool has = point_needs_end(c->since) || point_needs_end(c->until);
 
 	for (size_t i = 0; i < c->typed_count; i++) {
 		const char *point = c->typed[i] ? c->typed[i] + input_path_size(c->typed[i]) : "";
 
-		has |= *point && filter_time_needs_end(point + 1);
+		has |= *point && point_needs_end(point + 1);
 	}
 	for (size_t i = 0; i < c->terms.count; i++)
 		has |= !strcmp(c->terms.at[i].option->name, "time") &&

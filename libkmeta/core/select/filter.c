@@ -266,12 +266,15 @@ static enum kmeta_status parse_range(struct kmeta_filter *f, struct ranges *rang
                                      const struct window_clock *clock, struct kmeta_finding *why)
 {
 	const bool is_time = ranges == &f->times;
-	struct kmeta_range range;
+	struct kmeta_range parts[TIME_PARTS];
 
-	if (window_parse_range(&range, term, text, is_time ? clock : NULL, why) != KMETA_OK)
+	if (window_parse_range(parts, term, text, is_time ? clock : NULL, why) != KMETA_OK)
 		return KMETA_FAILED;
 	f->time_needs |= is_time ? window_range_needs(text) : 0;
-	return add_range(ranges, range.first, range.last, why);
+	for (size_t i = is_time ? window_split_times(parts, text) : 1; i-- > 0;)
+		if (add_range(ranges, parts[i].first, parts[i].last, why) != KMETA_OK)
+			return KMETA_FAILED;
+	return KMETA_OK;
 }
 
 enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,

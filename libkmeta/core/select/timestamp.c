@@ -345,13 +345,37 @@ static bool set_date(struct tm *t, int64_t moment, bool local, int east)
 	return true;
 }
 
+static long zone_at(int64_t seconds)
+{
+	const time_t when = (time_t)seconds;
+	struct tm t;
+
+	return localtime_r(&when, &t) ? t.tm_gmtoff : 0;
+}
+
+/* Returns the other instant with the same local time, up to a day earlier (-1) or later (1); or this one. */
+static int64_t twin_of_second(int64_t seconds, int direction)
+{
+	constexpr int64_t day = 24 * 60 * 60;
+	const long other = zone_at(seconds + direction * day);
+	const int64_t twin = seconds + zone_at(seconds) - other;
+
+	return zone_at(twin) == other ? twin : seconds;
+}
+
+/* Of a local time that repeats, mktime() may take either instant. This takes the first. */
+static int64_t seconds_of_calendar(struct tm *t, bool local, int east)
+{
+	t->tm_isdst = -1;
+	return local ? twin_of_second((int64_t)mktime(t), -1) : (int64_t)timegm(t) - east;
+}
+
 /* Refuses dates such as February 30, which mktime() would turn into a day of March. */
 static bool to_seconds(struct tm *t, bool local, int east, int64_t *seconds)
 {
 	const int day = t->tm_mday, month = t->tm_mon;
 
-	t->tm_isdst = -1;
-	*seconds = local ? (int64_t)mktime(t) : (int64_t)timegm(t) - east;
+	*seconds = seconds_of_calendar(t, local, east);
 	return t->tm_mday == day && t->tm_mon == month;
 }
 
@@ -369,8 +393,7 @@ static bool last_of_day(struct tm *t, int length, int64_t latest, bool local, in
 		if (!set_date(t, latest, local, east))
 			return false;
 		t->tm_mday -= days;
-		t->tm_isdst = -1;
-		*seconds = local ? (int64_t)mktime(t) : (int64_t)timegm(t) - east;
+		*seconds = seconds_of_calendar(t, local, east);
 		if (*seconds - length <= latest / 1000)
 			break;
 	}
@@ -383,7 +406,8 @@ static bool looks_like_range(const struct reader *r)
 	return r->at < r->end && *r->at == '-' && memchr(r->at, ':', (size_t)(r->end - r->at));
 }
 
-static bool parse_calendar(struct reader *r, struct kmeta_clock clock, bool last, int64_t *result)
+static bool parse_calendar(struct reader *r, struct kmeta_clock clock, bool last, int64_t *result,
+                           bool *is_local)
 {
 	const struct reader start = *r;
 	struct tm t = { .tm_hour = last ? 23 : 0,
@@ -412,6 +436,7 @@ static bool parse_calendar(struct reader *r, struct kmeta_clock clock, bool last
 	if (dated && (!to_seconds(&t, local, east, &seconds) || (hour >= 0 && t.tm_hour != hour)))
 		return false;
 	*result = seconds * 1000 + milliseconds;
+	*is_local = local;
 	return true;
 }
 
@@ -465,5 +490,31 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 	if (take_char(&r, '@'))
 		return parse_count(r, true, last, milliseconds);
 	return parse_count(r, false, last, milliseconds) ||
-	       parse_calendar(&r, clock, last, milliseconds);
+	       parse_calendar(&r, clock, last, milliseconds, &(bool){});
+}
+
+bool time_repeats(struct repeated_time *repeat, struct kmeta_bytes text, int64_t time)
+{
+	struct reader r = reader_of_time((const char *)text.data, text.size);
+	const int64_t seconds = time / 1000;
+	int64_t low, high, ignored;
+	bool is_local;
+
+	if (time <= 0 ||
+	    !parse_calendar(&r, (struct kmeta_clock){ time, time }, false, &ignored, &is_local) ||
+	    !is_local)
+		return false;
+	low = twin_of_second(seconds, -1);
+	high = twin_of_second(seconds, 1);
+	if (low == high)
+		return false;
+	repeat->first = low * 1000 + time % 1000;
+	repeat->second = high * 1000 + time % 1000;
+	while (high - low > 1) {
+		const int64_t middle = low + (high - low) / 2;
+
+		*(zone_at(middle) == zone_at(low) ? &low : &high) = middle;
+	}
+	repeat->turn = high * 1000;
+	return true;
 }

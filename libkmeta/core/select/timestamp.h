@@ -31,10 +31,18 @@ void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc);
  * that begins at or before clock.latest), "today", "yesterday 14:05",
  * "-10m", "10m", "10 minutes ago", "now", "end-10m" (before clock.latest), or a count since 1970. A day, minute or
  * second means its first millisecond, or its last one with "last". Times without a zone are local.
- * "02:00-04:00" is refused.
+ * One that repeats means its first instant. "02:00-04:00" is refused.
  */
 bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool last,
                 int64_t *milliseconds);
+
+/* A local time in the hour that repeats when summer time ends. The clocks go back at "turn". */
+struct repeated_time {
+	int64_t first, turn, second;
+};
+
+/* "time" is either instant that the text stands for. False: the text has a zone, or only one instant. */
+bool time_repeats(struct repeated_time *repeat, struct kmeta_bytes text, int64_t time);
 
 /* True if the text is a time of day. time_parse() must accept it. */
 bool time_is_of_day(const char *text, size_t size);

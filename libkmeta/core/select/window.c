@@ -83,6 +83,15 @@ unsigned window_range_needs(struct kmeta_bytes text)
 	return needs_of_end(ends[0]) | needs_of_end(ends[1]);
 }
 
+bool window_point_repeats(const char *text, int64_t now)
+{
+	struct repeated_time repeat;
+	int64_t time;
+
+	return time_parse(text, strlen(text), (struct kmeta_clock){ now, now }, false, &time) &&
+	       time_repeats(&repeat, bytes_of(text), time);
+}
+
 /* Leaves the value of an open end unchanged. */
 static bool parse_end(struct kmeta_bytes text, const struct window_clock *clock, bool last,
                       int64_t *value)
@@ -125,6 +134,7 @@ enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term
                                      struct kmeta_bytes text, const struct window_clock *clock,
                                      struct kmeta_finding *why)
 {
+	struct repeated_time repeat;
 	struct kmeta_bytes ends[2];
 
 	split_ends(text, ends);
@@ -139,11 +149,43 @@ enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term
 		range->last = INT64_MAX;
 	if (clock && needs_of_end(ends[1]) == RANGE_OF_DAY)
 		range->last = choose_last_day(*range, ends[1], clock, true);
+	if (clock && time_repeats(&repeat, ends[1], range->last))
+		range->last = repeat.second;
 	if (range->first > range->last)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "%s '%.*s' is invalid; the range starts after it ends", term,
 		                   (int)text.size, text.data);
 	return KMETA_OK;
+}
+
+/* Takes the times from "first" to "last" out of the parts. Returns their new number. */
+static size_t cut_out_times(struct kmeta_range *parts, size_t count, int64_t first, int64_t last)
+{
+	for (size_t i = 0; i < count && first <= last; i++)
+		if (parts[i].first < first && first <= parts[i].last) {
+			if (last < parts[i].last)
+				parts[count++] = (struct kmeta_range){ last + 1, parts[i].last };
+			parts[i].last = first - 1;
+			break;
+		} else if (parts[i].first == first && last < parts[i].last) {
+			parts[i].first = last + 1;
+		}
+	return count;
+}
+
+size_t window_split_times(struct kmeta_range parts[static TIME_PARTS], struct kmeta_bytes text)
+{
+	const struct kmeta_range whole = parts[0];
+	struct repeated_time repeat;
+	struct kmeta_bytes ends[2];
+	size_t count = 1;
+
+	split_ends(text, ends);
+	if (time_repeats(&repeat, ends[1], whole.last))
+		count = cut_out_times(parts, count, repeat.first + 1, repeat.turn - 1);
+	if (time_repeats(&repeat, ends[0], whole.first))
+		count = cut_out_times(parts, count, repeat.turn, repeat.second - 1);
+	return count;
 }
 
 void window_take_range(struct window *w)
@@ -216,6 +258,38 @@ enum kmeta_status window_place_until(struct window *w, struct extent *extent,
 	return KMETA_OK;
 }
 
+/* What a point is for, which decides between the two instants of a local time. */
+enum point_use { POINT_OF_STATE, POINT_BEGINS_RANGE, POINT_ENDS_RANGE };
+
+/* A range takes the instant that loses no record. */
+static enum kmeta_status choose_instant(struct kmeta_point *point, const char *text,
+                                        enum point_use use, struct extent *log,
+                                        struct kmeta_finding *why)
+{
+	struct repeated_time repeat;
+	struct clock_step step;
+	bool has_first, has_second;
+
+	if (!text || point->kind != KMETA_POINT_TIME ||
+	    !time_repeats(&repeat, bytes_of(text), point->value))
+		return KMETA_OK;
+	has_first = !extent_read_start(log) ||
+	            log->start.time <= (use == POINT_OF_STATE ? repeat.first : repeat.turn - 1);
+	has_second = !extent_read_end(log, true) ||
+	             log->end.time >= (use == POINT_OF_STATE ? repeat.second : repeat.turn);
+	if (has_second && (!has_first || use == POINT_ENDS_RANGE))
+		point->value = repeat.second;
+	if (use != POINT_OF_STATE || !has_first || !has_second ||
+	    !(log->is_read_once || log->has_snapshot_first ||
+	      (clock_step_find(&step, log, (struct kmeta_range){ repeat.first, repeat.second }) &&
+	       step.has_changes)))
+		return KMETA_OK;
+	return finding_refuse(
+		why, KMETA_BAD_ARGUMENT, NULL,
+		"%s is ambiguous, because the clocks go back in this hour; use %s or %s instead",
+		text, time_text_in(repeat.first, false).at, time_text_in(repeat.second, false).at);
+}
+
 enum kmeta_status window_resolve(struct window *w, struct extent *extent, const char *since,
                                  const char *until, int64_t now, bool *is_of_since,
                                  struct kmeta_finding *why)
@@ -231,6 +305,14 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 		w->needs |= needs_of_end(bytes_of(until));
 		choose_day_of_until(w, extent, until, now);
 	}
+	*is_of_since = choose_instant(&w->since, since,
+	                              w->is_about_state ? POINT_OF_STATE : POINT_BEGINS_RANGE,
+	                              extent, why) != KMETA_OK;
+	if (*is_of_since || choose_instant(&w->until, until,
+	                                   w->is_about_state || w->ends_at_point ? POINT_OF_STATE
+	                                                                         : POINT_ENDS_RANGE,
+	                                   extent, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (w->since.kind == KMETA_POINT_END && extent_read_end(extent, true) &&
 	    extent->end.offset >= 0)
 		w->since = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
@@ -300,13 +382,16 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 {
 	struct window w = WINDOW_WHOLE;
 	struct extent extent;
+	const char *text;
 
 	if (kmeta_address_parse(address, now, path, &w.until, why) != KMETA_OK)
 		return KMETA_FAILED;
 	extent_begin(&extent, *path);
 	w.ends_at_point = true;
-	choose_day_of_until(&w, &extent, address + strlen(*path) + 1, now);
-	if (window_place_until(&w, &extent, why) == KMETA_OK) {
+	text = address + strlen(*path) + 1;
+	choose_day_of_until(&w, &extent, text, now);
+	if (choose_instant(&w.until, text, POINT_OF_STATE, &extent, why) == KMETA_OK &&
+	    window_place_until(&w, &extent, why) == KMETA_OK) {
 		window_settle(&w, &extent);
 		*until = w.until;
 		if (extent_check(&extent, why) == KMETA_OK)

@@ -46,6 +46,16 @@ KMETA_CHECKED enum kmeta_status window_parse_range(struct kmeta_range *range, co
                                                    struct kmeta_finding *why);
 
 /*
+ * When summer time ends, a range of local times may be several ranges of instants. Takes the result of
+ * window_parse_range() in the first part, and returns the number of parts.
+ */
+enum { TIME_PARTS = 3 };
+size_t window_split_times(struct kmeta_range parts[static TIME_PARTS], struct kmeta_bytes text);
+
+/* True for a local time with two instants, between which the ends of the log decide. */
+bool window_point_repeats(const char *text, int64_t now);
+
+/*
  * Resolves the texts of the two ends, each of which may be NULL. Times of day get their day together.
  * FAILED: one is no point of this log, or window_place_until() failed. "is_of_since" says which.
  */
