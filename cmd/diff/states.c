@@ -56,7 +56,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
 	for (size_t i = 2;
 	     i-- > first_new && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {
-		input_note_state(c, d->sides[i], d->images[i]);
+		status = input_check_state(c, d->sides[i], d->images[i], why);
 		input_hold(c, d->sides[i], common_report, c);
 	}
 	if (status == KMETA_OK)

@@ -11,6 +11,7 @@ static enum kmeta_status take_disk_point(struct recover *s, struct input *in,
 {
 	struct kmeta_point point;
 
+	in->window.accepts_late = LATE_END_TIME;
 	if ((s->common.inputs_count == 1 ? input_resolve(&s->common, in, USE_FILES, why)
 	                                 : input_point(in, &point, why)) != KMETA_OK)
 		return KMETA_FAILED;

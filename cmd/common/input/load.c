@@ -16,9 +16,7 @@ enum kmeta_status common_load(struct common *c, struct kmeta_image **image, stru
 	if (state_load(image, in->path, in->window.until, options, why) != KMETA_OK)
 		return KMETA_FAILED;
 	image_take_files(*image, &c->configs);
-	if (is_first)
-		input_note_state(c, in, *image);
-	return KMETA_OK;
+	return is_first ? input_check_state(c, in, *image, why) : KMETA_OK;
 }
 
 void common_say_rewound(struct common *c, const struct kmeta_image *state, bool is_accepted)

@@ -356,11 +356,13 @@ void window_settle(struct window *w, struct extent *extent)
 	if (!is_offset && w->until.kind != KMETA_POINT_TIME)
 		return;
 	/* The records of a snapshot have their own offsets and times. */
-	if (!extent_read_end(extent, false) || (extent->is_snapshot && !w->is_about_state))
+	if ((!extent_read_end(extent, window_must_reach(w)) &&
+	     !(is_offset && window_must_reach(w) && extent->end.offset >= 0)) ||
+	    (extent->is_snapshot && !w->is_about_state))
 		return;
 	w->is_past_end = is_offset ? until > extent->end.offset && until > extent->checkpoint.offset
 	                           : until > extent->end.time && until > extent->checkpoint.time;
-	if (w->is_past_end)
+	if (w->is_past_end && !window_must_reach(w))
 		w->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
 }
 

@@ -6,13 +6,17 @@
 #include "core/log/extent.h"
 #include "kmeta/select.h"
 
+/* Which "until" may be after the end of the log, which then stands for it. */
+enum late_end { LATE_END_ANY, LATE_END_TIME, LATE_END_NONE };
+
 struct window {
 	struct kmeta_point since, until;   /* START and END if they are not given */
 	struct kmeta_range offsets, times; /* no record outside of these is wanted */
 	bool is_about_state;               /* a snapshot stands for the records before it */
 	bool ends_at_point; /* "until" follows an @, so a time is its first instant, and not its whole unit */
-	unsigned needs;   /* RANGE_ bits: it would be another one if the log were longer */
-	bool is_past_end; /* "until" was after the end of the log, and is the end now */
+	unsigned needs; /* RANGE_ bits: it would be another one if the log were longer */
+	enum late_end accepts_late;
+	bool is_past_end; /* "until" was after the end of the log */
 };
 
 #define WINDOW_WHOLE                                           \
@@ -77,7 +81,15 @@ KMETA_CHECKED enum kmeta_status window_place_until(struct window *w, struct exte
 /* True if the window begins after its end. */
 bool window_is_reversed(const struct window *w, struct extent *extent);
 
-/* Replaces an "until" after the end of the log by the end. */
+/* True if "until" must not be after the end of the log. */
+static inline bool window_must_reach(const struct window *w)
+{
+	return w->until.kind == KMETA_POINT_OFFSET
+	               ? w->accepts_late != LATE_END_ANY
+	               : w->until.kind == KMETA_POINT_TIME && w->accepts_late == LATE_END_NONE;
+}
+
+/* Replaces an "until" after the end of the log by the end, unless the log must reach it. */
 void window_settle(struct window *w, struct extent *extent);
 
 /* Returns the point of the state before the first record of the window. */

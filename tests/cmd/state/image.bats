@@ -278,9 +278,9 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 
 @test "a point after the end means the end, and a note says so" {
 	for point in 2000 2030-01-01T00:00Z; do
-		image -o hash "$log@$point"
+		image -o json "$log@$point"
 		[ "$status" -eq 0 ]
-		[ "${output%% *}" = "$(hash_of "$log")" ]
+		[ "$output" = "$(kmeta-image -o json "$log")" ]
 		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log (@1174, 2026-11-24T14:16:06.093+00:00); using the end" ]
 	done
 	for point in 1174 end now; do

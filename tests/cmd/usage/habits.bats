@@ -58,7 +58,7 @@ PATH=$KMETA_BIN:$PATH
 	diff <(offsets --time=end-10s.. "$log") <(offsets --time=2026-11-24T14:15:56.093Z.. "$log")
 	mkdir old
 	python3 "$scripts/hostile_log.py" old/00000000000000000000.log orders
-	run -0 --separate-stderr kmeta diff old@-1d old
+	run -0 --separate-stderr kmeta diff old old@-1d
 	said "using the end. Use @end-1d to count back from the last record"
 	run -1 kmeta diff old@end-1d old
 	diff <(kmeta image -o json -- -@end-2s <"$segment") <(kmeta image -o json "$segment@end-2s")
