@@ -89,9 +89,7 @@ static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
 	ssize_t got;
 
 	restart_rule_out(&a->common);
-	while ((got = read(STDIN_FILENO, piece, sizeof(piece))) != 0) {
-		if (got < 0 && errno == EINTR)
-			continue;
+	while ((got = port_read(STDIN_FILENO, piece, sizeof(piece))) != 0) {
 		if (got < 0)
 			return common_fault(why, KMETA_CANNOT_READ, "-", "%s", strerror(errno));
 		kmeta_buffer_add(&a->typed, piece, (size_t)got);

@@ -8,6 +8,7 @@
 #include "command.h"
 #include "core/base/quote.h"
 #include "core/base/table.h"
+#include "input/peek.h"
 #include "memory_limit.h"
 #include "sibling.h"
 #include "signals.h"
@@ -78,6 +79,7 @@ static void note_missing_zone(struct common *c)
 static void prepare_command(struct common *c, int argc, char **argv)
 {
 	const struct command *command = c->command;
+	struct kmeta_finding why;
 	bool is_harmless = true;
 	const char *accepts = getenv("KMETA_ACCEPT_UNKNOWN");
 
@@ -106,6 +108,8 @@ static void prepare_command(struct common *c, int argc, char **argv)
 		load_schemas(c);
 	progress_begin(&c->progress, wants_progress(c), &c->out.pager.running);
 	common_open_operands(c);
+	if (peek_check_pipes(&why) != KMETA_OK)
+		common_usage(c, "%s", why.message);
 	restart_watch(c);
 	if (command->check)
 		command->check(c);
@@ -147,6 +151,8 @@ int common_main(struct common *c, int argc, char **argv)
 	}
 	prepare_command(c, argc, argv);
 	status = c->command->run(c, &why);
+	if (status == KMETA_OK)
+		status = peek_check_pipes(&why);
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->out.closed; i++)
 		input_hold(c, &c->inputs[i], common_report, c);
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->trouble; i++)

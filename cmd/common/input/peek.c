@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -20,6 +21,9 @@
 
 enum { RELAY_PIECE = 64 << 10 };
 
+/* The errno of a failed read. It belongs to the process, since a relay may outlive the command. */
+static atomic_int pipe_error;
+
 /* Reads on until "start" has this size. "from": the position in a file; -1: a pipe. False: the end. */
 static bool read_start_up_to(int fd, int64_t from, struct kmeta_buffer *start, size_t size)
 {
@@ -30,11 +34,13 @@ static bool read_start_up_to(int fd, int64_t from, struct kmeta_buffer *start, s
 
 		if (!at)
 			return false;
-		got = from < 0 ? read(fd, at, wanted)
+		got = from < 0 ? port_read(fd, at, wanted)
 		               : pread(fd, at, wanted, from + (int64_t)start->size);
-		if (got == 0 || (got < 0 && errno != EINTR))
+		if (got < 0 && from < 0)
+			pipe_error = errno;
+		if (got <= 0)
 			return false;
-		start->size += got > 0 ? (size_t)got : 0;
+		start->size += (size_t)got;
 	}
 	return true;
 }
@@ -95,10 +101,12 @@ static void relay_free(struct relay *r)
 static void *relay_rest(void *context)
 {
 	struct relay *r = context;
-	ssize_t got;
+	ssize_t got = 0;
 
-	while (relay_bytes(r) && (got = read(r->from, r->bytes.at, RELAY_PIECE)) > 0)
+	while (relay_bytes(r) && (got = port_read(r->from, r->bytes.at, RELAY_PIECE)) > 0)
 		r->bytes.size = (size_t)got;
+	if (got < 0)
+		pipe_error = errno;
 	relay_free(r);
 	return NULL;
 }
@@ -182,6 +190,12 @@ enum kmeta_status peek_into(const char *path, enum guess *guess, struct kmeta_fi
 	if (fd != named)
 		close(fd);
 	return KMETA_OK;
+}
+
+enum kmeta_status peek_check_pipes(struct kmeta_finding *why)
+{
+	return pipe_error ? finding_system(why, nullptr, pipe_error, "cannot read the pipe")
+	                  : KMETA_OK;
 }
 
 bool peek_is_dump(const char *path)

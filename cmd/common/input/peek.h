@@ -16,4 +16,7 @@ enum kmeta_status peek_into(const char *path, enum guess *guess, struct kmeta_fi
 /* True if a regular file begins with a dump in UTF-8, whatever its name is. */
 bool peek_is_dump(const char *path);
 
+/* FAILED: a pipe that was peeked into has ended for its reader because of a read error. */
+KMETA_CHECKED enum kmeta_status peek_check_pipes(struct kmeta_finding *why);
+
 #endif

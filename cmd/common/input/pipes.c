@@ -49,15 +49,15 @@ static enum kmeta_status copy_pipe_to(int from, int to, struct kmeta_finding *wh
 	char piece[64 << 10];
 
 	for (int64_t size = 0; size <= UNPACK_LIMITS.bytes;) {
-		const ssize_t got = read(from, piece, sizeof(piece));
+		const ssize_t got = port_read(from, piece, sizeof(piece));
 
 		if (!got)
 			return KMETA_OK;
-		if (got < 0 && errno != EINTR)
+		if (got < 0)
 			return finding_system(why, NULL, errno, "cannot read");
-		if (got > 0 && !spool_write(to, piece, (size_t)got, size))
+		if (!spool_write(to, piece, (size_t)got, size))
 			return spool_fault(why, NULL, errno, "cannot write a temporary file");
-		size += got > 0 ? got : 0;
+		size += got;
 	}
 	return spool_fault(why, NULL, EFBIG, "cannot write a temporary file");
 }

@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -266,4 +267,17 @@ uint32_t port_user(void)
 #else
 	return geteuid();
 #endif
+}
+
+ssize_t port_read(int fd, void *at, size_t size)
+{
+	for (;;) {
+		struct pollfd input = { .fd = fd, .events = POLLIN };
+		const ssize_t got = read(fd, at, size);
+
+		if (got >= 0 || (errno != EINTR && errno != EAGAIN))
+			return got;
+		if (errno == EAGAIN && poll(&input, 1, -1) < 0 && errno != EINTR)
+			return -1;
+	}
 }

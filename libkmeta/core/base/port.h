@@ -101,6 +101,9 @@ int port_pipe(int ends[2], int flags);
 /* Returns the next byte of a pipe, and leaves it there. Fails where the system cannot do that. */
 int port_peek(int fd);
 
+/* As read(), but goes on after a signal, and waits if another program has made the pipe non-blocking. */
+ssize_t port_read(int fd, void *at, size_t size);
+
 /* Makes a socket that exec() closes, and that does not block. */
 int port_socket(int family, int type, int protocol);
 
