@@ -576,10 +576,34 @@ static enum kmeta_status take_text_item(struct converter *c, struct text_item *i
 	return item->record ? take_text_record(c, item, piece) : KMETA_OK;
 }
 
+/* A filter such as cut would have shortened the line of the previous batch too. */
+static bool is_cut_line(const struct converter *c, const struct text_item *item,
+                        struct kmeta_bytes piece)
+{
+	if (item->is_short_batch)
+		return pieces_end_mid_line(&c->pieces) || c->batch.told.crc >= 0;
+	return pieces_end_mid_line(&c->pieces) && !item->record && !item->has_batch &&
+	       !item->has_file && !item->is_failure && !item->is_left_out && *piece.data != '{' &&
+	       text_line_is_begun(piece);
+}
+
+static enum kmeta_status end_text(struct converter *c, int64_t cut_line)
+{
+	if (cut_line || c->pieces.is_in_array) {
+		c->pieces.line = cut_line ? cut_line : c->pieces.line;
+		finding_set(c->why, KMETA_TRUNCATED, "the dump is truncated: it ends inside %s",
+		            cut_line ? "this line" : "a JSON array");
+		if (report_bad_line(c, &(struct text_item){}, (struct kmeta_bytes){}) != KMETA_OK)
+			return KMETA_FAILED;
+	}
+	return end_made_file(c);
+}
+
 static enum kmeta_status convert_pieces(struct converter *c)
 {
 	struct kmeta_bytes piece;
 	enum kmeta_status status;
+	int64_t cut_line = 0;
 
 	while ((status = pieces_next(&c->pieces, &piece, c->why)) == KMETA_OK) {
 		struct text_item item;
@@ -587,6 +611,7 @@ static enum kmeta_status convert_pieces(struct converter *c)
 		c->has_pieces = true;
 		c->has_json |= *piece.data == '{';
 		status = text_item_parse(&item, piece, c->why);
+		cut_line = status == KMETA_OK && is_cut_line(c, &item, piece) ? c->pieces.line : 0;
 		if (status != KMETA_OK)
 			status = report_bad_line(c, &item, piece);
 		if (status == KMETA_OK)
@@ -595,7 +620,7 @@ static enum kmeta_status convert_pieces(struct converter *c)
 		if (status != KMETA_OK)
 			return KMETA_FAILED;
 	}
-	return status == KMETA_END ? end_made_file(c) : KMETA_FAILED;
+	return status == KMETA_END ? end_text(c, cut_line) : KMETA_FAILED;
 }
 
 static enum kmeta_status refuse_at_line(struct kmeta_finding *why, int64_t line)

@@ -3,6 +3,7 @@
 #include "core/text/item.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/entity_path.h"
@@ -101,6 +102,8 @@ static bool reports_corrupt_batch(struct kmeta_bytes line)
 static void take_batch_line(struct text_item *item, struct kmeta_bytes line)
 {
 	item->has_batch = true;
+	item->is_short_batch =
+		!bytes_find(line, " isvalid: true") && !bytes_find(line, " isvalid: false");
 	item->epoch = number_after(line, " partitionLeaderEpoch: ");
 	item->batch = (struct told_batch){
 		.base_offset = number_after(line, "baseOffset: "),
@@ -211,6 +214,21 @@ static enum kmeta_status take_tool_line(struct text_item *item, struct kmeta_byt
 		item->has_file = *item->file;
 	}
 	return KMETA_OK;
+}
+
+bool text_line_is_begun(struct kmeta_bytes line)
+{
+	static const char *const beginnings[] = { "baseOffset: ", "| offset: ", "Dumping " };
+
+	for (size_t at = 0; at < line.size; at++) {
+		if (at && !strchr(" \t:", line.data[at - 1]))
+			continue;
+		for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++)
+			if (!memcmp(line.data + at, beginnings[i],
+			            MIN(line.size - at, strlen(beginnings[i]))))
+				return true;
+	}
+	return false;
 }
 
 /* ---- objects of kmeta ---- */

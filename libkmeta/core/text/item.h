@@ -26,15 +26,19 @@ struct text_item {
 	json_t *record;                    /* NULL: none, or "is_left_out" */
 	int64_t offset, time, epoch, size; /* -1: not told */
 	bool is_partial;                   /* the text lacks a part of the record */
-	bool is_left_out;  /* the text has a line for it, but no content that can be trusted */
-	bool is_hidden;    /* the same, since it is a secret */
-	bool is_failure;   /* the tool reports corruption */
-	size_t json_start; /* in its line */
+	bool is_left_out;    /* the text has a line for it, but no content that can be trusted */
+	bool is_hidden;      /* the same, since it is a secret */
+	bool is_short_batch; /* the line of a batch, without its end */
+	bool is_failure;     /* the tool reports corruption */
+	size_t json_start;   /* in its line */
 };
 
 /* Other lines give an item without any part. The caller releases "record", even if the call fails. */
 KMETA_CHECKED enum kmeta_status text_item_parse(struct text_item *item, struct kmeta_bytes piece,
                                                 struct kmeta_finding *why);
+
+/* True if a line that gave an item without any part may be the beginning of one of kafka-dump-log. */
+bool text_line_is_begun(struct kmeta_bytes line);
 
 /* Copies the name of a segment or a checkpoint with which the last part of a path begins; or "". */
 void text_file_name(char name[LOGDIR_NAME_SIZE], struct kmeta_bytes path);

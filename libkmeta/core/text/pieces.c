@@ -107,10 +107,18 @@ static bool has_text_at(struct pieces *p, size_t distance)
 static void skip_between_pieces(struct pieces *p)
 {
 	static const char between[] = " \t\r\n[],\357\273\277";
+	bool has_opened = false;
 
 	for (; has_text_at(p, 0) && memchr(between, p->text.at[p->at], sizeof(between) - 1);
-	     p->at++)
-		p->next_line += p->text.at[p->at] == '\n';
+	     p->at++) {
+		const char c = p->text.at[p->at];
+
+		p->next_line += c == '\n';
+		has_opened = c == '[' || (has_opened && c != ']');
+		p->is_in_array &= c != ']';
+	}
+	/* kubectl and Kafka's own messages begin a line with a bracket too. */
+	p->is_in_array |= has_opened && (p->at == p->text.size || p->text.at[p->at] == '{');
 }
 
 static size_t measure_line(struct pieces *p)

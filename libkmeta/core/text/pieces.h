@@ -16,6 +16,7 @@ struct pieces {
 	struct kmeta_buffer text; /* in UTF-8; the next piece is at or after "at" */
 	size_t at;
 	bool is_mixed;           /* a part has another encoding */
+	bool is_in_array;        /* its closing bracket is still to come */
 	int64_t line, next_line; /* where the last piece begins, and ends */
 };
 
@@ -30,6 +31,12 @@ void pieces_close(struct pieces *p);
  */
 KMETA_CHECKED enum kmeta_status pieces_next(struct pieces *p, struct kmeta_bytes *piece,
                                             struct kmeta_finding *why);
+
+/* True if not even a newline follows the last piece. */
+static inline bool pieces_end_mid_line(const struct pieces *p)
+{
+	return p->at == p->text.size;
+}
 
 enum text_encoding text_encoding_of(struct kmeta_bytes start);
 
