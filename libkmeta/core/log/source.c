@@ -344,6 +344,27 @@ static bool is_unfinished(struct kmeta_source *s, const struct kmeta_finding *wh
 	return !has_sound;
 }
 
+/*
+ * Backwards, nothing else shows that batches were skipped. The listing of a directory watches its newest
+ * segment; see listing.h.
+ */
+static bool was_cut_under_reader(const struct kmeta_source *s)
+{
+	return s->backwards && s->file.stream.has_shrunk && !(s->directory && s->next == 1);
+}
+
+static enum kmeta_status report_cut_file(struct kmeta_source *s, struct kmeta_batch *batch,
+                                         struct kmeta_finding *why)
+{
+	finding_set(why, KMETA_MISSING_RECORDS,
+	            "was truncated while it was being read, so records were left out");
+	why->file = s->file.stream.name;
+	*batch = (struct kmeta_batch){ .file = why->file };
+	s->ended = !s->directory;
+	source_close_file(s);
+	return KMETA_DAMAGED;
+}
+
 static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_batch *batch,
                                       struct kmeta_finding *why)
 {
@@ -380,6 +401,8 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 		}
 		if (status != KMETA_END)
 			return status;
+		if (was_cut_under_reader(source))
+			return report_cut_file(source, batch, why);
 		batch->size = 0;
 		if (source->file.growing && follow_goes_on(source))
 			continue;

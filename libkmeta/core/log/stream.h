@@ -26,13 +26,14 @@ struct unreadable {
 struct stream {
 	const char *name;
 	int fd;
-	bool regular;   /* read by position */
-	bool seekable;  /* can be read at any position: regular and not compressed */
-	bool ended;     /* the end was reached; the file may still grow */
-	bool failed;    /* "failure" says why */
-	unsigned codec; /* of the whole file */
-	int64_t size;   /* of a plain file at the last look; -1: unknown */
-	int64_t taken;  /* bytes read from the file itself */
+	bool regular;    /* read by position */
+	bool seekable;   /* can be read at any position: regular and not compressed */
+	bool ended;      /* the end was reached; the file may still grow */
+	bool has_shrunk; /* a read has ended before "size" */
+	bool failed;     /* "failure" says why */
+	unsigned codec;  /* of the whole file */
+	int64_t size;    /* of a plain file at the last look; -1: unknown */
+	int64_t taken;   /* bytes read from the file itself */
 	struct kmeta_finding failure;
 	struct unreadable unreadable; /* only for a seekable stream; others fail */
 	int64_t position;             /* of the window's first byte in the (decompressed) file */
