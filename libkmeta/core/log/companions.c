@@ -2,12 +2,18 @@
 /* companions.c: lists the indexes and producer snapshots beside the segments. */
 #include "core/log/companions.h"
 
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/buffer.h"
 #include "core/base/directory.h"
 #include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/typed.h"
 
 static bool add_if_companion(struct companion_files *files, const char *directory, const char *name)
 {
@@ -70,4 +76,31 @@ bool companion_shows_loss(const struct companion_file *file, const struct logdir
 		if (segments->at[i].offset == file->offset)
 			return false;
 	return true;
+}
+
+int64_t companion_last_epoch_start(const char *directory, struct kmeta_finding *why)
+{
+	char path[PATH_MAX], tail[64];
+	struct kmeta_bytes line;
+	ssize_t size = -1;
+	int64_t offset;
+	size_t at;
+	int fd;
+
+	snprintf(path, sizeof(path), "%s/leader-epoch-checkpoint", directory);
+	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0);
+	if (fd >= 0) {
+		const off_t from = lseek(fd, 0, SEEK_END) - (off_t)sizeof(tail);
+
+		size = pread(fd, tail, sizeof(tail), MAX(from, 0));
+	}
+	if (size < 0 && is_read_error(errno))
+		finding_system(why, nullptr, errno, "cannot read leader-epoch-checkpoint");
+	close_if_open(fd);
+	line = typed_trim(bytes_at(tail, (size_t)MAX(size, 0)));
+	/* The lines of the header have no blank. */
+	for (at = line.size; at && line.data[at - 1] != ' ';)
+		at--;
+	return at && typed_digits(bytes_from(line, line.data + at), INT64_MAX, &offset) ? offset
+	                                                                                : -1;
 }

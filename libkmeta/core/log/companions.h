@@ -28,4 +28,7 @@ void companion_files_release(struct companion_files *files);
 bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments,
                           int64_t end_offset);
 
+/* Returns the last offset in leader-epoch-checkpoint. -1: none. Sets "why" only after a read error. */
+int64_t companion_last_epoch_start(const char *directory, struct kmeta_finding *why);
+
 #endif

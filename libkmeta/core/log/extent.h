@@ -29,7 +29,7 @@ struct extent {
 		end; /* after the last sound batch; of a snapshot, the moment of its state */
 	struct log_mark checkpoint; /* the newest one, unless it is before that end */
 	int64_t named_start;        /* the name of the first segment of a directory; -1: none */
-	int64_t named_end;    /* the highest end offset that the name of a file shows; -1: none */
+	int64_t named_end;          /* the highest end offset that another file shows; -1: none */
 	int64_t lost_segment; /* the first offset of the last segment that is gone; -1: none */
 	bool ends_in_empty_segment;
 	bool is_end_hidden; /* a pipe, or a compressed file that was not read to its end */
