@@ -6,6 +6,7 @@
 
 #include "../common/input/input.h"
 #include "cluster/problems/since_load.h"
+#include "cluster/state/load.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
 #include "core/base/directory.h"
@@ -218,7 +219,8 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                                    .progress = sql_goes_on,
 		                                    .context = cursor,
 		                                    .flags = KMETA_LOAD_REWIND |
-		                                             KMETA_LOAD_REPORT_MISSING };
+		                                             KMETA_LOAD_REPORT_MISSING |
+		                                             LOAD_OUTDATED };
 	struct sql_state *state = calloc(1, sizeof(*state));
 	struct kmeta_finding why;
 	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;

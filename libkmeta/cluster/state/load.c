@@ -51,6 +51,8 @@ static enum kmeta_status name_obstacle(struct loader *l)
 	if (!strstr(l->why->message, "; the state is known"))
 		finding_append(l->why, "; the state @%lld is therefore incomplete",
 		               (long long)l->image->moment.end_offset);
+	if (l->is_outdated)
+		finding_append(l->why, ", and entities from before a gap may be outdated");
 	return !is_refused && loader_report(l) ? KMETA_OK : KMETA_FAILED;
 }
 

@@ -33,6 +33,12 @@ KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, co
 /* A private KMETA_LOAD_ bit: as the option "partial", but an unreadable snapshot is still an error. */
 enum { LOAD_PARTIAL = 1 << 16 };
 
+/*
+ * Another: with "partial", the state of an excerpt keeps its entities at a gap that no snapshot follows.
+ * They may be outdated, so this is for listing them, and not for drawing conclusions.
+ */
+enum { LOAD_OUTDATED = 1 << 17 };
+
 struct snapshot_leader {
 	uint8_t topic_id[IMAGE_ID];
 	int32_t partition, leader;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load_segments.c: replays the log up to the point of a load. */
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "cluster/state/loader.h"
 #include "cluster/state/log_replay.h"
 #include "cluster/state/partial.h"
+#include "core/log/extent.h"
 #include "core/log/source.h"
 #include "core/record/batch.h"
 
@@ -114,8 +116,9 @@ static void note_obstacle(struct loader *l, const struct log_replay *replay, con
 {
 	if (replay->gap == REPLAY_RENEWAL)
 		return;
-	l->obstacle = replay->gap == REPLAY_LOST ? *l->why : replay->obstacle;
-	if (replay->gap != REPLAY_LOST)
+	l->obstacle = replay->gap == REPLAY_LATE_START ? replay->obstacle : *l->why;
+	l->is_outdated = replay->gap == REPLAY_FILTERED;
+	if (replay->gap == REPLAY_LATE_START)
 		return;
 	l->has_lost_state |= !l->image->is_partial;
 	if (!l->image->is_partial)
@@ -130,6 +133,13 @@ static enum kmeta_status cross_gap(struct loader *l, struct log_replay *replay, 
 
 	if (replay->gap == REPLAY_NO_OPS)
 		return KMETA_OK;
+	if (replay->gap == REPLAY_FILTERED) {
+		note_obstacle(l, replay, path);
+		partial_begin(l->image, l->image->is_partial ? l->image->partial_from
+		                                             : l->steps->batch.base_offset);
+		l->image->rewound.is_empty_run = true;
+		return KMETA_OK;
+	}
 	if (is_hopeless)
 		return replay->gap == REPLAY_LATE_START
 		               ? loader_start_late(l, l->steps->batch.base_offset)
@@ -191,6 +201,14 @@ static enum kmeta_status read_runs(struct loader *l, struct log_replay *replay, 
 	}
 }
 
+static int64_t offset_after_snapshots(const char *path)
+{
+	struct extent log;
+
+	extent_begin(&log, path);
+	return MAX(offset_after(extent_checkpoint(&log, (struct kmeta_point){}).offset), 1);
+}
+
 enum kmeta_status loader_read_segments(struct loader *l, const char *path)
 {
 	struct log_replay replay = { .steps = l->steps,
@@ -203,6 +221,8 @@ enum kmeta_status loader_read_segments(struct loader *l, const char *path)
 
 	if (!l->extras.begins_replay)
 		replay.point = l->point;
+	if (l->is_excerpt && l->options.flags & LOAD_OUTDATED)
+		replay.filtered_from = path ? offset_after_snapshots(path) : 1;
 	if (!l->extras.begins_replay && l->point.kind == KMETA_POINT_TIME && l->steps->source)
 		source_ignore_idle_steps(l->steps->source);
 	steps_follow(l->steps, l->image->moment.end_offset);

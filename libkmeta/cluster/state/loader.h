@@ -21,6 +21,7 @@ struct loader {
 	struct kmeta_finding
 		obstacle;       /* the hole that makes the state partial; KMETA_SOUND: none */
 	bool has_lost_state;    /* a hole has ended a complete state */
+	bool is_outdated;       /* see LOAD_OUTDATED */
 	bool completes;         /* see loader_complete() */
 	bool lacks_only_no_ops; /* see text_lacks_only_no_ops() */
 	bool stopped;           /* the report asked to stop */

@@ -68,8 +68,11 @@ static enum log_step meet_gap(struct log_replay *r, struct kmeta_finding *why)
 	         : !s->end_offset       ? REPLAY_LATE_START
 	         : r->lacks_only_no_ops ? REPLAY_NO_OPS
 	                                : REPLAY_LOST;
-	if (r->gap != REPLAY_NO_OPS && !r->ignores_gaps && !has_point(r) &&
-	    find_state_after_gap(r, &failure) != KMETA_OK) {
+	if (r->gap == REPLAY_LOST && !is_damaged && r->filtered_from &&
+	    s->batch.base_offset >= r->filtered_from && !partial_is_rewound(r->image))
+		r->gap = REPLAY_FILTERED;
+	if (r->gap != REPLAY_NO_OPS && r->gap != REPLAY_FILTERED && !r->ignores_gaps &&
+	    !has_point(r) && find_state_after_gap(r, &failure) != KMETA_OK) {
 		*why = failure;
 		return STEP_FAILED;
 	}

@@ -14,6 +14,7 @@ enum replay_gap {
 	REPLAY_LOST,       /* records are lost, and the finding says which and why */
 	REPLAY_LATE_START, /* the log starts late */
 	REPLAY_NO_OPS,     /* an excerpt lacks no-ops, so the state goes on */
+	REPLAY_FILTERED,   /* an excerpt lacks more, so the state goes on, but may be outdated */
 	REPLAY_RENEWAL     /* nothing is missing, but a snapshot tells more from here on */
 };
 
@@ -26,7 +27,8 @@ struct log_replay {
 	struct kmeta_load_options options; /* for snapshots, whose findings are not reported */
 	struct kmeta_point point;          /* a gap that has it ends the replay */
 	bool lacks_only_no_ops;            /* see text_lacks_only_no_ops() */
-	bool ignores_gaps;                 /* "after" is not wanted */
+	int64_t filtered_from; /* see LOAD_OUTDATED: the first offset after the snapshots; 0: none */
+	bool ignores_gaps;     /* "after" is not wanted */
 
 	/* Of a STEP_GAP. "after" is NULL if the replay ends there, or needs no other state. */
 	enum replay_gap gap;
