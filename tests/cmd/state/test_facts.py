@@ -102,6 +102,8 @@ FACTS = {
     'migrating brokers': (
         lambda s: sorted(n for n, b in s.brokers.items() if b.get('isMigratingZkBroker')) if s.phase else None, by_state),
     'partitions': (lambda s: len(s.partitions), by_state),
+    'under-replicated': (lambda s: sum(len(p['isr']) < len(p['replicas']) - len(p.get('addingReplicas') or ())
+                                       for p in s.partitions.values()), by_state),
 }
 
 
@@ -247,6 +249,9 @@ INTERFACES = [
     (['migrating brokers'], 'stat', lambda q: q.json('stat')['zkMigration'].get('migratingBrokerIds')),
     (['migrating brokers'], 'brokers', lambda q: [row['broker'] for row in rows if row['ofZookeeper'] is True]
      if (rows := q.json('brokers')['rows']) and by_state(q) else UNKNOWN),
+    (['under-replicated'], 'topics',
+     lambda q: sum(row['underReplicated'] for row in q.json('topics')['rows']) if by_state(q) else UNKNOWN),
+    (['under-replicated'], 'image', lambda q: searched(r'(\d+) under-replicated', q.text('image', q.address))),
     (['partitions'], 'SQL', lambda q: q.sql('partitions') if by_state(q) else UNKNOWN),
     (['partitions'], 'browse', lambda q: searched(r'topics?  (\d+) partitions?', q.screen('sz'))),
 ]
