@@ -181,6 +181,7 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 	const struct sql_options options = {
 		.flags = c->flags & (KMETA_SHOW_SECRETS | KMETA_SHOW_UTC),
 		.salvage = a->salvage,
+		.owns_connection = true,
 		.without = a->without,
 		.dialect = c->dialect,
 		.files = &c->configs,

@@ -205,4 +205,5 @@ const sqlite3_module sql_joins_module = { .xConnect = joins_connect,
 	                                  .xNext = joins_next,
 	                                  .xEof = sql_eof,
 	                                  .xColumn = joins_column,
-	                                  .xRowid = joins_rowid };
+	                                  .xRowid = joins_rowid,
+	                                  .xFindFunction = sql_json_paths_find };

@@ -19,6 +19,7 @@ static void release_module(void *aux)
 	map_release(&sql->points);
 	byte_set_release(&sql->pipes);
 	byte_set_release(&sql->noted);
+	sql_json_paths_release(&sql->json_paths);
 	free(sql);
 }
 
@@ -79,6 +80,8 @@ int sql_register(sqlite3 *db, const sqlite3_api_routines *api, const struct sql_
 		code = add_module_of_kind(db, sql, kind);
 	if (code == SQLITE_OK)
 		code = add_modules(db, sql, sql_pulled_modules);
+	if (code == SQLITE_OK && options->owns_connection)
+		code = sql_json_paths_replace(db, sql);
 	if (!--sql->users)
 		free(sql);
 	return code;

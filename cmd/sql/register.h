@@ -9,13 +9,15 @@ struct input;
 struct sqlite3;
 struct sqlite3_api_routines;
 
-/* The subtype of a NULL that stands for a hidden secret. */
+/* The subtypes of JSON, as SQLite sets it, and of a NULL that stands for a hidden secret. */
+constexpr unsigned SQL_JSON_SUBTYPE = 'J';
 constexpr unsigned SQL_HIDDEN_SUBTYPE = 'H';
 
 /* Options of a connection, which no statement can change. { 0 } is fine. */
 struct sql_options {
 	unsigned flags;              /* KMETA_SHOW_ */
 	bool salvage;                /* damage does not end a statement */
+	bool owns_connection;        /* so functions of SQLite may be replaced */
 	const char *dialect;         /* NULL: auto */
 	const char *without;         /* for kmeta_image_without(); may be NULL */
 	const struct configs *files; /* of the servers; may be NULL */

@@ -10,7 +10,7 @@
 #include "core/print/scalar.h"
 
 /* The width of columns depends on the first ROWS_LOOKED_AT rows. */
-enum { ROWS_LOOKED_AT = 500, WIDEST = 60, JSON_SUBTYPE = 'J' };
+enum { ROWS_LOOKED_AT = 500, WIDEST = 60 };
 
 /* ---- single values ---- */
 
@@ -86,7 +86,7 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 		kmeta_buffer_add(out, "\"", 1);
 	} else if (is_number(type)) {
 		put_plain(out, s, column);
-	} else if (type == SQLITE_TEXT && sqlite3_value_subtype(value) == JSON_SUBTYPE) {
+	} else if (type == SQLITE_TEXT && sqlite3_value_subtype(value) == SQL_JSON_SUBTYPE) {
 		/* Ask for a blob, which needs no copy for a final NUL. */
 		text = sqlite3_value_blob(value);
 		kmeta_buffer_add(out, text, (size_t)sqlite3_value_bytes(value));

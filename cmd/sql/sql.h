@@ -16,6 +16,18 @@ SQLITE_EXTENSION_INIT3
 struct sql_state;
 struct sql_index;
 
+constexpr size_t SQL_PATH_FUNCTIONS = 2;
+
+/* See json_paths.c. */
+struct sql_json_paths {
+	sqlite3 *db; /* NULL: none has been called */
+	struct sql_path_function {
+		struct sql *sql;
+		sqlite3_stmt *original;
+	} at[SQL_PATH_FUNCTIONS];
+	bool are_replaced; /* for any argument, and not only for the columns of the tables */
+};
+
 struct sql {
 	struct sql_options options;
 	size_t users;              /* how many modules use this struct */
@@ -27,6 +39,7 @@ struct sql {
 	size_t cursors;            /* how many cursors are open; 0 between two statements */
 	struct byte_set pipes;     /* the paths of those that were read */
 	struct byte_set noted;     /* the assumptions that were said */
+	struct sql_json_paths json_paths;
 };
 
 enum { SQL_ARGUMENTS = 3 };
@@ -172,6 +185,16 @@ int sql_state_take(struct sql_cursor *cursor, const char *address, unsigned kind
 const struct kmeta_image *sql_state_image(const struct sql_state *state);
 void sql_state_give_back(struct sql *sql, struct sql_state *state);
 void sql_states_free(struct sql *sql);
+
+/* ---- ->> and json_extract(), for which a hidden secret is NULL ---- */
+
+/* xFindFunction: SQLite asks it if the JSON comes straight from a column of a table. */
+int sql_json_paths_find(sqlite3_vtab *table, int count, const char *name,
+                        void (**function)(sqlite3_context *, int, sqlite3_value **), void **data);
+
+/* Replaces them in the whole connection, which also covers subqueries and copies. */
+int sql_json_paths_replace(sqlite3 *db, struct sql *sql);
+void sql_json_paths_release(struct sql_json_paths *paths);
 
 /* ---- values ---- */
 

@@ -7,8 +7,6 @@
 #include "core/print/secret.h"
 #include "sql.h"
 
-enum { JSON_SUBTYPE = 'J' };
-
 void sql_result_buffer(sqlite3_context *result, const struct kmeta_buffer *text)
 {
 	if (text->failed)
@@ -21,7 +19,7 @@ void sql_result_buffer(sqlite3_context *result, const struct kmeta_buffer *text)
 void sql_result_json_text(sqlite3_context *result, const char *text, size_t size)
 {
 	sqlite3_result_text64(result, text, size, SQLITE_TRANSIENT, SQLITE_UTF8);
-	sqlite3_result_subtype(result, JSON_SUBTYPE);
+	sqlite3_result_subtype(result, SQL_JSON_SUBTYPE);
 }
 
 void sql_result_json(sqlite3_context *result, const struct kmeta_buffer *text)
