@@ -21,8 +21,9 @@ struct sql_index {
 	struct sql_index *next;
 	struct kmeta_buffer name; /* the table, its plan, its arguments and the literals */
 	enum { INDEX_WANTED, INDEX_MADE, INDEX_TOO_LARGE } stage;
-	int columns;   /* without the hidden ones */
-	uint64_t used; /* only these have a cell */
+	uint64_t first_keys; /* the sum of those of the first scan */
+	int columns;         /* without the hidden ones */
+	uint64_t used;       /* only these have a cell */
 	struct kmeta_buffer cells;
 	struct index_row *rows; /* by hash, then in the order of the table */
 	size_t count, capacity;
@@ -285,6 +286,25 @@ static void put_index_name(struct kmeta_buffer *name, const struct sql_cursor *c
 			add_cell(name, plan->terms[i].value);
 }
 
+static uint64_t sum_of_keys(const struct sql_keys *keys)
+{
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < keys->count; i++)
+		sum += keys->at[i];
+	return sum;
+}
+
+/* SQLite does not say that a list has only constants. An index would then hold the table for one lookup. */
+static bool is_join(const struct sql_index *x, const struct sql_cursor *c,
+                    const struct index_plan *plan)
+{
+	for (size_t i = 0; i < plan->count; i++)
+		if (plan->terms[i].role == INDEX_KEY)
+			return true;
+	return sum_of_keys(&c->keys) != x->first_keys;
+}
+
 /* Notes the first scan. The connection keeps that, since each run of a subquery has a new cursor. */
 static int want_index(struct sql_cursor *c)
 {
@@ -293,6 +313,7 @@ static int want_index(struct sql_cursor *c)
 	if (!x)
 		return SQLITE_NOMEM;
 	buffer_append(&x->name, &c->scratch);
+	x->first_keys = sum_of_keys(&c->keys);
 	x->next = c->sql->indexes;
 	c->sql->indexes = x;
 	return x->name.failed ? SQLITE_NOMEM : SQLITE_OK;
@@ -312,7 +333,7 @@ int sql_index_find(struct sql_cursor *c, struct index_plan *plan)
 		x = x->next;
 	if (!x)
 		return want_index(c);
-	code = x->stage == INDEX_WANTED ? make_index(x, plan, c) : SQLITE_OK;
+	code = x->stage == INDEX_WANTED && is_join(x, c, plan) ? make_index(x, plan, c) : SQLITE_OK;
 	if (x->stage != INDEX_MADE)
 		return code;
 	c->index = x;

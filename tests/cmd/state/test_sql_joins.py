@@ -94,6 +94,14 @@ def test_the_inner_table_is_read_twice_at_most(extension, condition):
     assert len(found) == 44 and all(records for _, records in found)
 
 
+def test_a_list_of_constants_does_not_read_beyond_a_range():
+    Path('log').mkdir()
+    first, *_, last = (Path(shutil.copy(segment, 'log')) for segment in sorted(NODE.glob('*/*.log')))
+    last.write_bytes(last.read_bytes()[:-1] + b'?')
+    count = 'SELECT count(*) FROM records WHERE epoch IN (1, 2) AND offset BETWEEN column1 AND column1 + 4'
+    assert rows(f'SELECT ({count}) FROM (VALUES (10), (20), (30))', first.parent) == ['[5]'] * 3
+
+
 def test_a_statement_sees_one_state_of_a_growing_log(extension):
     log = Path('log')
     log.mkdir()
