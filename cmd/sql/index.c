@@ -319,6 +319,21 @@ static int want_index(struct sql_cursor *c)
 	return x->name.failed ? SQLITE_NOMEM : SQLITE_OK;
 }
 
+/* Replaces each key with its first row, and drops those without one. */
+static void find_first_rows(struct sql_keys *keys, const struct sql_index *x)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < keys->count; i++) {
+		const int64_t key = (int64_t)(keys->at[i] >> 1);
+		const size_t row = COUNT_UP_TO(x->rows, x->count, hash, key - 1);
+
+		if (row < x->count && x->rows[row].hash == key)
+			keys->at[kept++] = row;
+	}
+	keys->count = kept;
+}
+
 int sql_index_find(struct sql_cursor *c, struct index_plan *plan)
 {
 	struct sql_index *x = c->sql->indexes;
@@ -337,22 +352,26 @@ int sql_index_find(struct sql_cursor *c, struct index_plan *plan)
 	if (x->stage != INDEX_MADE)
 		return code;
 	c->index = x;
-	c->index_row = c->index_end = 0;
-	sql_index_settle(c);
+	find_first_rows(&c->keys, x);
+	sql_index_next(c);
 	return SQLITE_OK;
 }
 
-void sql_index_settle(struct sql_cursor *c)
+void sql_index_next(struct sql_cursor *c)
 {
 	const struct sql_index *x = c->index;
+	uint64_t *first = c->keys.at;
 
-	while (c->index_row == c->index_end && c->keys.count) {
-		const int64_t key = (int64_t)(c->keys.at[--c->keys.count] >> 1);
-
-		c->index_row = COUNT_UP_TO(x->rows, x->count, hash, key - 1);
-		c->index_end = COUNT_UP_TO(x->rows, x->count, hash, key);
-	}
-	c->is_at_end = c->index_row == c->index_end;
+	c->is_at_end = !c->keys.count;
+	if (c->is_at_end)
+		return;
+	/* The rows of several keys come in the order of the table, as in a scan. */
+	for (size_t i = 1; i < c->keys.count; i++)
+		if (x->rows[c->keys.at[i]].cells < x->rows[*first].cells)
+			first = &c->keys.at[i];
+	c->index_row = (size_t)(*first)++;
+	if (*first == x->count || x->rows[*first].hash != x->rows[c->index_row].hash)
+		*first = c->keys.at[--c->keys.count];
 }
 
 /* ---- rows ---- */

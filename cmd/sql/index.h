@@ -31,8 +31,8 @@ struct index_plan {
  */
 int sql_index_find(struct sql_cursor *c, struct index_plan *plan);
 
-/* If the cursor has passed the rows of a key, moves it to those of the next one, or to the end. */
-void sql_index_settle(struct sql_cursor *c);
+/* Moves the cursor to the next of these rows, or to the end. */
+void sql_index_next(struct sql_cursor *c);
 
 void sql_index_put_column(const struct sql_cursor *c, sqlite3_context *result, int column);
 sqlite3_int64 sql_index_rowid(const struct sql_cursor *c);

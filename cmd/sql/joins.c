@@ -171,8 +171,7 @@ static int joins_next(sqlite3_vtab_cursor *cursor)
 
 	if (!c->index)
 		return inner_of(cursor->pVtab)->xNext(cursor);
-	c->index_row++;
-	sql_index_settle(c);
+	sql_index_next(c);
 	return SQLITE_OK;
 }
 

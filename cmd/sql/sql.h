@@ -70,8 +70,8 @@ struct sql_cursor {
 	bool is_at_end;
 	struct kmeta_buffer scratch;
 	const struct sql_index *index; /* has the rows of this scan; NULL: the table has */
-	size_t index_row, index_end;
-	struct sql_keys keys; /* whose rows follow those */
+	size_t index_row;
+	struct sql_keys keys; /* with an index, the next row of each instead of its hash */
 };
 
 /* The data of a registered module. */

@@ -55,6 +55,12 @@ def test_a_join_has_the_rows_of_ordinary_tables(join):
     assert len(joined) > 1 and joined == rows(copies + join.format(**{table: f'copy_{table}' for table in used}))
 
 
+def test_the_records_of_several_keys_stay_in_log_order():
+    found = kmeta_json('sql', NODE, 'SELECT (SELECT json_group_array(offset) FROM records WHERE partition IN (column1, 0, 5))'
+                       ' AS a FROM (VALUES (1), (2), (3))')
+    assert len(found) == 3 and all(len(row['a']) > 100 and row['a'] == sorted(row['a']) for row in found)
+
+
 def test_json_stays_json():
     found = kmeta_json('sql', NODE, 'SELECT json_array(p.replicas) AS a FROM topics t CROSS JOIN partitions p USING (topic_id)')
     assert len(found) == 143 and all(isinstance(row['a'][0], list) for row in found)
