@@ -47,13 +47,15 @@ int term_flag(const char *word)
 	return !strcasecmp(word, "no") || !strcasecmp(word, "false") ? 0 : -1;
 }
 
-size_t term_fold_code(char *word)
+size_t term_fold_code(char *word, bool keeps_dashes)
 {
 	size_t size = 0;
 
 	for (const char *at = word; *at; at++)
 		if (*at != '-' && *at != '_')
 			word[size++] = *at >= 'A' && *at <= 'Z' ? (char)(*at | 0x20) : *at;
+		else if (keeps_dashes)
+			word[size++] = '-';
 	word[size] = '\0';
 	return size;
 }
@@ -295,8 +297,6 @@ static bool is_in_order(const struct term *term, const struct operand *operand,
 static bool term_holds(const struct term *term, const struct operand *operand,
                        const struct operand *other)
 {
-	if (term->is_code && !other && isalpha((unsigned char)*term_string(operand->text)))
-		operand->text->size = term_fold_code(operand->text->at);
 	if (term->compare == TERM_HAS)
 		return term_contains(term_string(operand->text), term->text);
 	if (term->compare != TERM_IS)
@@ -304,6 +304,16 @@ static bool term_holds(const struct term *term, const struct operand *operand,
 	return other ? !kmeta_bytes_compare(kmeta_buffer_bytes(operand->text),
 	                                    kmeta_buffer_bytes(other->text))
 	             : is_equal(term, operand);
+}
+
+/* A glob or a part of a code may have its dashes, or none. */
+static bool code_holds(const struct term *term, const struct operand *operand)
+{
+	operand->text->size = term_fold_code(operand->text->at, true);
+	if (term_holds(term, operand, nullptr))
+		return true;
+	operand->text->size = term_fold_code(operand->text->at, false);
+	return term_holds(term, operand, nullptr);
 }
 
 static enum truth judge_hidden(const struct term *term)
@@ -326,8 +336,12 @@ enum truth term_judge(const struct term *term, const struct operand *operand,
 	if (operand->kind == VALUE_UNKNOWN ||
 	    (other && (other->kind == VALUE_UNKNOWN || other->is_hidden || operand->is_hidden)))
 		return TRUTH_UNKNOWN;
-	return operand->is_hidden ? judge_hidden(term)
-	                          : truth_of(term_holds(term, operand, other) != term->is_negated);
+	if (operand->is_hidden)
+		return judge_hidden(term);
+	if (term->is_code && !other && operand->text &&
+	    isalpha((unsigned char)*term_string(operand->text)))
+		return truth_of(code_holds(term, operand) != term->is_negated);
+	return truth_of(term_holds(term, operand, other) != term->is_negated);
 }
 
 /* ---- fields ---- */

@@ -382,9 +382,8 @@ static bool add_value(struct term *term, unsigned types, const char **rest)
 	if (!value.glob)
 		return false;
 	value.is_range = parse_numbers(&value) || (types & TYPE_TIME && parse_times(&value));
-	if (term->is_code && !value.is_range && strcmp(value.glob, "-") != 0 &&
-	    !strchr(value.glob, '['))
-		term_fold_code(value.glob);
+	if (term->is_code && !value.is_range && strcmp(value.glob, "-") != 0)
+		term_fold_code(value.glob, strpbrk(value.glob, "*?["));
 	if (ARRAY_APPEND(term->values.at, term->values.count, term->values.capacity, value))
 		return true;
 	free(value.glob);
@@ -397,7 +396,7 @@ static bool is_known_code(const char *field, const char *folded)
 		char word[32];
 
 		snprintf(word, sizeof(word), "%s", text_word_at(field, i));
-		term_fold_code(word);
+		term_fold_code(word, false);
 		if (!strcmp(word, folded))
 			return true;
 	}
@@ -483,7 +482,7 @@ bool term_take_values(struct term *term, unsigned types, struct kmeta_finding *w
 		return false;
 	term->is_code = types & TYPE_CODE;
 	if (term->compare == TERM_HAS && term->is_code)
-		term_fold_code(term->own_text);
+		term_fold_code(term->own_text, true);
 	if (term->compare == TERM_HAS || term->has_other)
 		return true;
 	/* Only a text can have a comma. */

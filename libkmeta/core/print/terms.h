@@ -125,8 +125,8 @@ bool term_number(struct kmeta_bytes text, long double *number);
 /* Returns 1 for yes and true, 0 for no and false, and otherwise -1. */
 int term_flag(const char *word);
 
-/* Removes what differs between ALTER_CONFIGS, AlterConfigs and alter-configs. Returns the new size. */
-size_t term_fold_code(char *word);
+/* Makes ALTER_CONFIGS into alterconfigs, or into alter-configs. Returns the new size. */
+size_t term_fold_code(char *word, bool keeps_dashes);
 
 /* A word without capitals ignores case. NULL: the text lacks it. */
 bool term_has_capitals(const char *word);

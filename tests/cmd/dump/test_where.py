@@ -93,6 +93,8 @@ def words():
 @pytest.mark.parametrize(('text', 'wanted'), [
     *((f'operation={word}', [6]) for word in ('ALTER_CONFIGS', 'alter-configs', 'AlterConfigs', 'ALTER_*S', '11')),
     ('operation!=ALTER_CONFIGS', [7, 8]), ('operation~R_CONF', [6]), ('resourceType=TRANSACTIONAL_ID', [8]),
+    ('operation=alter-[c]*', [6]), ('operation=ALTER?CONFIGS', [6]), ('operation=*-*', [6]), ('operation=AlterC*', [6]),
+    ('operation~-', [6]),
     ('value="compact,delete"', [0]), ('value="compact,delete",900', [0, 4]), ('value="delete,compact"', []),
     ('value=compact,900', [1, 4]), ('name=retention.ms, value=900', [4]), ('value=900, 901', [4, 5]),
     ('value=true', [2, 3]), ('name=preallocate value!=TRUE', []),
