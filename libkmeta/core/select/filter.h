@@ -123,6 +123,19 @@ static inline bool filter_learn(const struct kmeta_filter *filter, const struct 
 bool filter_wants_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                          const struct kmeta_record *record, const struct kmeta_fields *fields);
 
+/* False: filter_wants_fields() will not count the record as one that it cannot judge. */
+bool filter_may_doubt(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                      const struct kmeta_record *record, const struct kmeta_fields *fields);
+
+/* LINE_LACKS_NAME: the line might match if the name of its topic were known. */
+enum line_match : uint8_t { LINE_DIFFERS, LINE_LACKS_NAME, LINE_MATCHES };
+
+/* Does the same as filter_wants_line(), but counts nothing. */
+enum line_match filter_judge_line(const struct kmeta_filter *filter,
+                                  const struct kmeta_topics *topics,
+                                  const struct kmeta_record *record,
+                                  const struct kmeta_fields *fields, struct kmeta_bytes text);
+
 /* Judges a record by "greps". "text" is its line as a pipe gets it. "fields" NULL: it was not decoded. */
 bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                        const struct kmeta_record *record, const struct kmeta_fields *fields,

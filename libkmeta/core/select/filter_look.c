@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/base/buffer.h"
+#include "core/base/uuid.h"
 #include "core/select/filter.h"
 #include "core/select/ranges.h"
 #include "core/select/topics.h"
@@ -196,6 +197,17 @@ bool filter_wants_fields(const struct kmeta_filter *filter, const struct kmeta_t
 	return is_wanted;
 }
 
+bool filter_may_doubt(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                      const struct kmeta_record *record, const struct kmeta_fields *fields)
+{
+	struct subject s = subject_of_record(fields, topic_names_learned(topics));
+
+	s.record = record;
+	return s.reach == REACH_ONE_TOPIC &&
+	       (!s.name.data || (!s.id && (filter->topics.has_ids || filter->not_topics.has_ids)) ||
+	        place_of_subject(filter, &s) == PLACED_UNKNOWN);
+}
+
 bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                          const struct kmeta_fields *fields)
 {
@@ -324,24 +336,54 @@ bool filter_greps_type(const struct kmeta_filter *filter, const struct kmeta_rec
 	return filter->grep_types.metadata && has_type(&filter->grep_types, record);
 }
 
-/* A word that begins with NAME= is about a field, and one that names a type or an ID needs no name. */
-static bool may_grep_a_name(const struct kmeta_filter *f)
+/* True if a word may be in a line that has a name between these two parts. */
+static bool may_cover_name(const char *word, struct kmeta_bytes before, struct kmeta_bytes after)
 {
-	size_t others = f->grep_ids.count + (size_t)__builtin_popcountll(f->grep_types.metadata);
-
-	for (size_t i = 0; i < f->greps.count; i++) {
-		const char *end = f->greps.at[i];
-
-		while (needle_has(*end))
-			end++;
-		others += *end == '=';
+	for (size_t from = 0, to = 0; word[from]; from = to + (to == from)) {
+		for (to = from; needle_has(word[to]);)
+			to++;
+		if (to > from && from <= before.size &&
+		    !memcmp(word, before.data + before.size - from, from) &&
+		    bytes_begin_with(after, bytes_of(word + to)))
+			return true;
 	}
-	return others < f->greps.count;
+	return false;
 }
 
-bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
-                       const struct kmeta_record *record, const struct kmeta_fields *fields,
-                       struct kmeta_bytes text)
+static bool is_type_or_id(const struct kmeta_filter *f, const char *word)
+{
+	uint8_t id[TOPIC_ID_SIZE];
+
+	for (uint64_t left = f->grep_types.metadata; left; left &= left - 1)
+		if (!strcmp(word, kmeta_type_name(false, __builtin_ctzll(left))))
+			return true;
+	return uuid_parse_typed(word, strlen(word), id);
+}
+
+/* The line has the topic's ID in place of its name. */
+static bool may_grep_a_name(const struct kmeta_filter *f, const uint8_t *id,
+                            struct kmeta_bytes line)
+{
+	char printed[UUID_TEXT];
+	const uint8_t *at;
+	size_t before;
+
+	uuid_print(printed, id);
+	at = line.size ? memmem(line.data, line.size, printed, UUID_TEXT) : nullptr;
+	before = at ? (size_t)(at - line.data) : 0;
+	for (size_t i = 0; i < f->greps.count; i++)
+		if (!is_type_or_id(f, f->greps.at[i]) &&
+		    (!at ||
+		     may_cover_name(f->greps.at[i], bytes_at(line.data, before),
+		                    bytes_at(at + UUID_TEXT, line.size - before - UUID_TEXT))))
+			return true;
+	return false;
+}
+
+enum line_match filter_judge_line(const struct kmeta_filter *filter,
+                                  const struct kmeta_topics *topics,
+                                  const struct kmeta_record *record,
+                                  const struct kmeta_fields *fields, struct kmeta_bytes text)
 {
 	const bool may_lack_name = topics && record->offset < topics_known_from(topics);
 	const struct topic_names names = topic_names_learned(topics);
@@ -349,18 +391,28 @@ bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_top
 
 	if (kmeta_filter_line(filter, (const char *)text.data, text.size) ||
 	    filter_greps_type(filter, record))
-		return true;
+		return LINE_MATCHES;
 	if (!fields || !(filter->grep_ids.count || may_lack_name))
-		return false;
+		return LINE_DIFFERS;
 	s = subject_of_record(fields, names);
 	if (s.reach != REACH_ONE_TOPIC)
-		return false;
+		return LINE_DIFFERS;
 	if (topic_words_have(&filter->grep_ids, &s, false, names))
-		return true;
-	if (may_lack_name && !s.name.data && !kmeta_filter_needs_topics(filter) &&
-	    may_grep_a_name(filter)) {
+		return LINE_MATCHES;
+	return may_lack_name && s.id && !s.name.data && may_grep_a_name(filter, s.id, text)
+	               ? LINE_LACKS_NAME
+	               : LINE_DIFFERS;
+}
+
+bool filter_wants_line(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                       const struct kmeta_record *record, const struct kmeta_fields *fields,
+                       struct kmeta_bytes text)
+{
+	const enum line_match match = filter_judge_line(filter, topics, record, fields, text);
+
+	if (match == LINE_LACKS_NAME && !kmeta_filter_needs_topics(filter)) {
 		filter->tally->only_id++;
 		note_snapshot(filter, topics);
 	}
-	return false;
+	return match == LINE_MATCHES;
 }

@@ -188,3 +188,22 @@ def test_a_nameless_topic_is_not_one_whose_name_had_another_id(topic, status):
     assert ('no record matches' in said, 'could not be evaluated' in said) == (status == 1, status == 2)
     if (BIN / 'kmeta-browse').exists():
         assert ('no record matches' in in_browse(f'topic={topic} type=REMOVE_TOPIC', 'aged')) == (status == 1)
+
+
+@pytest.fixture
+def nameless():
+    """Offsets 6 and 7 are about a topic whose name is lost."""
+    aging.write_logs({2: made.topic('gone', b'g' * 16), 3: made.partition(b'g' * 16, 0, [1, 2], [1, 2], 0),
+                      6: made.partition_change(b'g' * 16, 0, isr=[1]), 7: made.remove_topic(b'g' * 16)},
+                     start=5, snapshot=10, end=12)
+
+
+@pytest.mark.parametrize(('words', 'unknown'), [
+    (['--grep=gone'], 2), (['--grep=gone/0 isr=[1]'], 1), (['--grep= gone'], 2), (['--grep=User:ann', '--grep=gone/0'], 1),
+    (['--grep=User:ann'], 0), (['--grep=gone/1'], 0), (['--grep=two words'], 0), (['--grep=TOPIC_RECORD'], 0),
+    (['--topic=g*', '--grep=isr=[1]'], 1), (['--topic=g*', '--grep=gone'], 2), (['--topic=g*', '--grep=isr=[2]'], 0),
+    (['--not-topic=x', '--grep=isr=[2]'], 0), (['--broker=3', '--grep=isr=[1]'], 1), (['--broker=3', '--grep=isr=[2]'], 0)])
+@pytest.mark.usefixtures('nameless')
+def test_a_text_is_unknown_only_if_a_name_could_complete_it(words, unknown):
+    said = kmeta('dump', *words, 'aged', statuses=(2 if unknown else 1,)).stderr
+    assert re.findall(r'(\d+) records? could not', said) == [str(unknown)] * bool(unknown)
