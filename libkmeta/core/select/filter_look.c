@@ -227,6 +227,12 @@ bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_e
 
 /* ---- subjects whose topic has no known name ---- */
 
+/* A name of 22 characters may parse as an ID, but hardly as a UUID of version 4, which Kafka makes. */
+static bool is_random_id(const uint8_t *id)
+{
+	return id[6] >> 4 == 4 && id[8] >> 6 == 2;
+}
+
 /* Counts the words that are known to be ids, and those of them that have no name. */
 static void count_id_words(const struct topic_words *words, struct topic_names names, size_t *ids,
                            size_t *nameless)
@@ -234,7 +240,7 @@ static void count_id_words(const struct topic_words *words, struct topic_names n
 	for (size_t i = 0; i < words->others_count; i++) {
 		const struct topic_word *w = words->others[i];
 
-		*ids += w->has_met_id;
+		*ids += w->has_met_id || (w->is_id && is_random_id(w->id));
 		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);
 	}
 }
@@ -267,11 +273,25 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 	}
 }
 
+/* A missing name matters only to a word that is a name, and a missing ID only to one that is an ID. */
+static void count_missing_keys(const struct kmeta_filter *f, long long *only_id,
+                               long long *only_name)
+{
+	size_t ids = 0, nameless = 0;
+
+	count_id_words(&f->topics, (struct topic_names){}, &ids, &nameless);
+	count_id_words(&f->not_topics, (struct topic_names){}, &ids, &nameless);
+	*only_id = !ids || ids < f->topics.count + f->not_topics.count ? f->tally->only_id : 0;
+	*only_name = ids ? f->tally->only_name : 0;
+}
+
 int64_t filter_unjudged(const struct kmeta_filter *filter)
 {
 	const struct filter_tally *t = filter->tally;
+	long long only_id, only_name;
 
-	return t->only_id + t->only_name + t->no_replicas + t->hidden + t->no_field;
+	count_missing_keys(filter, &only_id, &only_name);
+	return only_id + only_name + t->no_replicas + t->hidden + t->no_field;
 }
 
 static void put_unjudged(struct kmeta_buffer *out, size_t start, _Atomic int64_t *counter,
@@ -286,16 +306,13 @@ static void put_unjudged(struct kmeta_buffer *out, size_t start, _Atomic int64_t
 
 bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out)
 {
-	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
-	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
 	const bool has_snapshot = filter->tally->has_snapshot;
 	const size_t start = out->size;
-	size_t ids = 0, nameless = 0;
+	long long only_id, only_name;
 
-	count_id_words(&filter->topics, (struct topic_names){ 0 }, &ids, &nameless);
-	count_id_words(&filter->not_topics, (struct topic_names){ 0 }, &ids, &nameless);
-	if (only_id && (ids < filter->topics.count + filter->not_topics.count ||
-	                !kmeta_filter_needs_topics(filter)))
+	count_missing_keys(filter, &only_id, &only_name);
+	filter->tally->only_id = filter->tally->only_name = 0;
+	if (only_id)
 		buffer_format(
 			out,
 			"%lld record%s could not be evaluated because the topic name is unknown: "
@@ -305,7 +322,7 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 				? "such records belong to earlier topics that are in no snapshot"
 				: "specify the topic ID, or pass the whole log directory "
 				  "with a valid snapshot");
-	else if (only_name && ids)
+	else if (only_name)
 		buffer_format(out,
 		              "%lld config or ACL record%s could not be evaluated because no "
 		              "name is known for the topic ID; specify %sthe topic name",

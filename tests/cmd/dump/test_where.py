@@ -207,3 +207,19 @@ def nameless():
 def test_a_text_is_unknown_only_if_a_name_could_complete_it(words, unknown):
     said = kmeta('dump', *words, 'aged', statuses=(2 if unknown else 1,)).stderr
     assert re.findall(r'(\d+) records? could not', said) == [str(unknown)] * bool(unknown)
+
+
+@pytest.mark.usefixtures('nameless')
+def test_a_topic_id_needs_no_names():
+    assert 'no record matches' in kmeta('dump', '--topic=wUqA8lLxTZi-4Tr8IiuTcg', 'aged', statuses=(1,)).stderr
+    if (BIN / 'kmeta-browse').exists():
+        assert 'no record matches' in in_browse('topic=wUqA8lLxTZi-4Tr8IiuTcg', 'aged')
+
+
+@pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
+def test_a_name_that_parses_as_an_id_leaves_nothing_unknown():
+    name = 'payments-audit-trailog'
+    aging.write_logs({1: made.topic('other', b'o' * 16), 2: made.topic(name, b'p' * 16),
+                      6: made.config(2, 'other', 'preallocate', 'true'), 7: made.config(2, name, 'preallocate', 'true')},
+                     start=5, snapshot=10, end=12)
+    assert 'match 1 of 1' in (screen := in_browse(f'topic={name}', 'aged')) and 'unknown' not in screen
