@@ -259,6 +259,12 @@ static void search_finish(struct model *m)
 	}
 	if (status == KMETA_FAILED)
 		search_refuse(m, &why);
+	else if (!m->search.was_found && m->search.terms &&
+	         rows_have_met_unknown(m->search.finding.rows))
+		model_complain(
+			m,
+			"no record is known to match, since a compared value is hidden or unknown: %s",
+			m->search.text);
 	else
 		search_say(m, m->search.finding.pattern, m->search.was_found, m->search.wrapped);
 	/* All lines were searched, so there is nothing to count. */

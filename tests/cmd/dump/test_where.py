@@ -166,6 +166,13 @@ def test_a_secret_is_compared_only_where_it_is_shown():
         assert '1 row could not be evaluated' in (screen := in_browse('value!=true', 'log', 'S')) and 'at0' not in screen
 
 
+@pytest.mark.skipif(not (BIN / 'kmeta-browse').exists(), reason='built without kmeta-browse')
+@pytest.mark.parametrize(('text', 'said'), [('value=true', 'is known to match'), ('value=true name=preallocate', 'not found')])
+@pytest.mark.usefixtures('secret')
+def test_a_search_does_not_rule_out_a_hidden_value(text, said):
+    assert said in kmeta('browse', '--print', '--size=200x20', f'--command=/{text}<Enter>', 'log').stdout
+
+
 @pytest.mark.skipif(not (BIN / 'kmeta-sql').exists(), reason='built without kmeta-sql')
 @pytest.mark.usefixtures('secret')
 def test_sql_does_not_compare_the_mask():
