@@ -233,6 +233,7 @@ static void dump_withdraw(struct dump *d, struct kmeta_source *source, int64_t o
 	output_flush(&d->common.out);
 	learn_names_again(d);
 	d->in.tail_offset = offset < d->in.tail_offset ? offset : d->in.tail_offset;
+	*d->in.tail_file = '\0';
 	input_withdraw(&d->common, d->in.input, offset);
 	source_want_from(source, offset > filter->since.first ? offset : filter->since.first);
 }

@@ -18,6 +18,7 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	d->printed = 0;
 	d->in.tail_offset = 0;
 	d->in.tail_last = INT64_MIN;
+	*d->in.tail_file = '\0';
 	while ((is_first || d->printed < d->options->tail) &&
 	       ((status = kmeta_source_next(backwards, &batch, why)) == KMETA_OK ||
 	        status == KMETA_DAMAGED)) {
@@ -45,8 +46,10 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 	if (is_first || d->in.passed.count)
 		d->in.tail_last = INT64_MAX;
 	/* Records that are lost before the first match might have matched too. */
-	if (d->printed < d->options->tail)
-		d->in.tail_offset = 0;
+	if (d->printed < d->options->tail) {
+		d->in.tail_offset = INT64_MIN;
+		*d->in.tail_file = '\0';
+	}
 	d->threads.is_ahead = d->in.is_counting = d->in.is_backwards = false;
 	d->fold.count = 0;
 	d->printed = printed;

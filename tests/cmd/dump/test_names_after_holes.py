@@ -198,3 +198,15 @@ def test_no_ops_with_names_are_printed_as_if_one_by_one():
     for zone in 'UTC', 'Asia/Kolkata':
         words = 'dump', '--json', '--names', NODE
         assert kmeta(*words, env={'TZ': zone}).stdout == kmeta(*words, '--limit=9999', env={'TZ': zone}).stdout
+
+
+@pytest.mark.parametrize(('fault', 'tails'), [
+    ('bitflip-base-offset', [100, 105, 157, 170]), ('offset-backwards', [2, 3]), ('offset-duplicate', [2]),
+    ('offset-negative', [2, 8]), ('offset-delta-not-increasing', [2])])
+def test_a_tail_is_the_end_of_the_whole_even_if_offsets_go_back(fault, tails):
+    def records(*words):
+        return kmeta_json('dump', '--salvage', *words, TESTDATA / 'faults' / fault, statuses=(0, 2))
+
+    whole = [(each['offset'], each['timestamp']) for each in records()]
+    for tail in tails:
+        assert [(each['offset'], each['timestamp']) for each in records(f'--tail={tail}')] == whole[-tail:] != []
