@@ -33,11 +33,15 @@ bool state_is_as_node_loads(const struct kmeta_image *image, const char *path)
 	return is;
 }
 
-/* kmeta-fetch begins a stream with the newest snapshot. A text may have any of them, or none. */
+/*
+ * kmeta-fetch begins a stream with the newest snapshot. The one at offset 0 is from formatting, and
+ * says nothing of later ones. A text may have any of them, or none.
+ */
 static bool shows_next_start(const struct kmeta_image *image, const char *path)
 {
 	return path_is_directory(path) ? state_is_as_node_loads(image, path)
-	                               : image->past.has_base && !spool_text_facts(path).files;
+	                               : image->past.has_base && image->past.base.end_offset &&
+	                                         !spool_text_facts(path).files;
 }
 
 enum kmeta_status since_load(struct kmeta_image **image, const char *path,
