@@ -50,6 +50,8 @@ add_python() {
 	library=$("$python" -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')
 	ldd "$python" "$library"/lib-dynload/*.so | grep -o '/[^ ]* (' | tr -d ' (' | xargs realpath -s | sort -u |
 		xargs cp -L --parents -t root
+	# Without /proc, the loader cannot find libraries relative to the program, as conda's Python has them.
+	mkdir root/etc && echo "${library%/*}" >root/etc/ld.so.conf && ldconfig -r root
 	tar -c --exclude=site-packages --exclude=test -C / "${python#/}" "${library#/}" | tar -x -C root
 	mkdir -p root/usr/bin
 	[ "$python" = /usr/bin/python3 ] || ln -s "$python" root/usr/bin/python3
