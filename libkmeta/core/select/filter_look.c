@@ -228,7 +228,7 @@ bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_e
 /* ---- subjects whose topic has no known name ---- */
 
 /* A name of 22 characters may parse as an ID, but hardly as a UUID of version 4, which Kafka makes. */
-static bool is_random_id(const uint8_t *id)
+static bool is_version_4_uuid(const uint8_t *id)
 {
 	return id[6] >> 4 == 4 && id[8] >> 6 == 2;
 }
@@ -240,7 +240,7 @@ static void count_id_words(const struct topic_words *words, struct topic_names n
 	for (size_t i = 0; i < words->others_count; i++) {
 		const struct topic_word *w = words->others[i];
 
-		*ids += w->has_met_id || (w->is_id && is_random_id(w->id));
+		*ids += w->has_met_id || (w->is_id && is_version_4_uuid(w->id));
 		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);
 	}
 }

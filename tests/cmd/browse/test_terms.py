@@ -118,7 +118,7 @@ def typed(terms):
     ('!PART_CHANGE', 'type!=PARTITION_CHANGE'), ('!control', 'control!=yes'),
     ('CONFIG ~ORDERS', 'type=CONFIG topic=*orders*'),
     ('leader<12', 'leader=11'), ('leader<0', 'leader=none'), ('leader=11..12', 'leader=11,12'), ('isr<1', 'isr=[]'),
-    ('isr>=replicas', 'isr>=0 replicas>=0'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
+    ('isr>=replicas', 'replicas<=isr'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
 def test_operators_in_the_log(terms, same):
     def matches(keys):
         return re.search(r'offset (\d+) .* match \d+ of (\d+)', status(keys)).groups()
@@ -248,7 +248,8 @@ def test_each_printed_pair_selects_its_line():
     for number, lot in lots(2, fewest=1):
         for log, offset, pair in map(lot.choice, pairs.values()):
             with told(number, [log, pair]):
-                assert ' match 1 of 1 ' in status(f'&offset={offset} {typed(pair)}<Enter>', log)
+                wanted = ' 1 unknown ' if pair.endswith('=[hidden]') else ' match 1 of 1 '
+                assert wanted in status(f'&offset={offset} {typed(pair)}<Enter>', log)
 
 
 def test_a_fold_shows_its_last_time(monkeypatch):

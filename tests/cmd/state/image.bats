@@ -280,7 +280,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	for point in 2000 2030-01-01T00:00Z; do
 		image -o json "$log@$point"
 		[ "$status" -eq 0 ]
-		[ "$output" = "$(kmeta-image -o json "$log")" ]
+		[ "$output" = "$("$KMETA_BIN/kmeta-image" -o json "$log")" ]
 		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log (@1174, 2026-11-24T14:16:06.093+00:00); using the end" ]
 	done
 	for point in 1174 end now; do

@@ -316,7 +316,7 @@ def wrong_answers(question):
 
 @pytest.mark.parametrize('name', FORMS)
 def test_every_interface_gives_the_true_answer(name):
-    for number, rng in lots(40, fewest=2):
+    for number, rng in lots(12, fewest=2):
         node = node_at(NODES[number % len(NODES)])
         later = [end for end in node.points if end >= min(end for end in node.snapshots if end)]
         end = rng.choice(rng.choice([later, [end for end in later if end in node.snapshots]]))

@@ -52,6 +52,7 @@ def test_a_later_snapshot_matches_the_log():
 
 def test_the_options_show_until_the_log_has_records(cluster):
     os.truncate(f'node-3/{METADATA}/{SEGMENT}', 0)
+    os.remove(f'node-3/{METADATA}/leader-epoch-checkpoint')
     assert 'share.version' in features('node-3')
 
 

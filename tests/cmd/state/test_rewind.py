@@ -298,8 +298,8 @@ def test_names_come_from_the_snapshot_and_lost_ones_are_counted(node):
     stat, = kmeta_json('stat', 'aged')
     assert {topic['topic'] for topic in stat['topics']} == {'kept', 'gone', made.text_of(GONE)}
     assert '20 (3.8-IV0)' in kmeta('stat', 'aged').stdout
-    for words in ('dump --topic=other aged', 'history aged other', 'topics aged other'):
-        said = kmeta(*words.split(), statuses=(1,)).stderr
+    for words, status in ('dump --topic=other aged', 2), ('history aged other', 1), ('topics aged other', 1):
+        said = kmeta(*words.split(), statuses=(status,)).stderr
         assert '1 topic with an unknown name was deleted at 20' in said
         assert 'whole log directory' not in said
     segment = next(Path('aged', METADATA).glob('*.log'))

@@ -39,19 +39,19 @@ setup_file() {
 	make_quiet
 }
 
-# The ends of the newest segment are read once more, to notice a truncation.
-has_read_once() {
+# Once for the checksums, and once for the problems. The ends of the newest segment are read again, to notice a truncation.
+has_read_twice() {
 	local file bytes
 	for file in "$quiet"/*; do
 		bytes=$(grep -hF "${file##*/}>" reads.* | awk '{ sum += $NF } END { print sum }')
-		[ $((10 * bytes / $(wc -c <"$file"))) = 10 ]
+		[ $((10 * bytes / $(wc -c <"$file"))) = 20 ]
 	done
 }
 
-@test "kmeta-info reads each file of a healthy cluster once, and says what it left out" {
+@test "kmeta-info reads each file of a healthy cluster twice, and says what it left out" {
 	need_strace
 	run -0 strace -ff -y -s 0 -e trace=/read -o reads kmeta-info "$quiet"
-	has_read_once
+	has_read_twice
 	run -0 kmeta info "$long"
 	[[ $output == *"records before the snapshot"* ]]
 	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
@@ -59,12 +59,12 @@ has_read_once() {
 		jq -c '[.endOffset, .epoch, (.topics | length), ([.topics[].partitions | length] | add)]' | diff said -
 }
 
-@test "kmeta-info reads the log once also if a file beside it has an error" {
+@test "kmeta-info reads the log no more often if a file beside it has an error" {
 	need_strace
 	cp -r "${quiet%/*}" node
 	echo wrong >node/meta.properties
 	run -1 strace -ff -y -s 0 -e trace=/read -o reads kmeta-info node
-	has_read_once
+	has_read_twice
 }
 
 @test "kmeta-info names a gap that only the part before the checkpoint has" {
@@ -86,12 +86,13 @@ has_read_once() {
 }
 
 @test "--problems replays the past for a problem that began there" {
-	kmeta image --problems -o json "$long" 2>note | grep '"under-replicated",' >found
-	grep "may predate the newest snapshot" note
+	kmeta image --problems -o json "$long" >all
+	grep '"under-replicated",' all >found
+	[ "$(tail -n 1 all | jq .summary.historyFrom)" = 0 ]
 	kmeta image --problems -o json --from-log "$long" | grep '"under-replicated",' | diff found -
 }
 
-@test "--problems leaves the past of a healthy cluster out, and says so" {
-	run -0 --separate-stderr kmeta image --problems "$quiet"
-	said "before the newest snapshot are not listed"
+@test "--problems replays the past of a healthy cluster too" {
+	run -0 --separate-stderr kmeta image --problems -o json "$quiet"
+	[[ -z $stderr && $(jq .summary.historyFrom <<<"${lines[-1]}") = 0 ]]
 }

@@ -39,8 +39,8 @@ def hold(log: str, lot: random.Random) -> Counter:
     del seen[None]
     restart, = ask('image', f'--restart={who}', f'--min-isr={assumed}', log)
     is_safe = not seen['loseLeader'] and not seen['belowMinimum']
-    if restart['safe'] != is_safe or any(restart[key]['count'] != seen[key]
-                                         for key in ('loseLeader', 'belowMinimum', 'cannotSpare')):
+    counts = restart['avoidable'] | {'cannotSpare': restart['cannotSpare']}
+    if restart['safe'] != is_safe or any(each['count'] != seen[key] for key, each in counts.items()):
         print(f'{log} without {who}, minimum {assumed}: {seen}, but {restart}')
         seen['wrong'] += 1
     return seen + Counter({'safe' if is_safe else 'unsafe': 1, 'racks': who.startswith('rack:')})

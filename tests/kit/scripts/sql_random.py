@@ -49,7 +49,8 @@ def literal(value):
 
 def constant(table, column):
     value = lot.choice(values(table, column))
-    if lot.random() < 0.65:
+    # A mistyped record type is refused, if SQLite's plan shows it to the table.
+    if lot.random() < 0.65 or column == 'type':
         return literal(value)
     if isinstance(value, str):
         return lot.choice([literal(value.swapcase()), literal(value + ' '), f"x'{value.encode().hex()}'", 'NULL', '11', "''"])
