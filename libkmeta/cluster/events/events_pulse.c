@@ -90,7 +90,7 @@ static enum kmeta_status learn_pulse(struct pulse *p, const char *path, const st
 				continue;
 			p->time = w.record.offset == next ? p->time : 0;
 			pulse_take_record(p, &w.record);
-			next = w.record.offset + 1;
+			next = offset_after(w.record.offset);
 		}
 	p->time = next > offsets.last ? p->time : 0;
 	return log_walk_close(&w, why);
