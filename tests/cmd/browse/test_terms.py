@@ -118,7 +118,7 @@ def typed(terms):
     ('!PART_CHANGE', 'type!=PARTITION_CHANGE'), ('!control', 'control!=yes'),
     ('CONFIG ~ORDERS', 'type=CONFIG topic=*orders*'),
     ('leader<12', 'leader=11'), ('leader<0', 'leader=none'), ('leader=11..12', 'leader=11,12'), ('isr<1', 'isr=[]'),
-    ('isr>=replicas', 'replicas<=isr'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
+    ('isr>=replicas', 'replicas<lt>=isr'), ('fenced=yes', 'fenced=true'), ('operation=READ', 'operation=read')])
 def test_operators_in_the_log(terms, same):
     def matches(keys):
         return re.search(r'offset (\d+) .* match \d+ of (\d+)', status(keys)).groups()
