@@ -32,8 +32,7 @@ def home(tmp_path_factory):
     if '-fsanitize' in (BIN / 'flags').read_text():
         pytest.skip('nothing can be preloaded')
     place, first = tmp_path_factory.mktemp('one-failure'), 100
-    run('cc', '-std=gnu23', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', place / 'fail_once.so',
-        PROJECT / 'tests/kit/scripts/fail_once.c')
+    run('cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', place / 'fail_once.so', PROJECT / 'tests/kit/scripts/fail_once.c')
     log = [batch([value], offset=first + n, time=TIME + 1000 * SECONDS[n]) for n, value in enumerate(CHANGES)]
     made.write_node(place / 'node', 1)
     made.write_metadata(place / 'node', f'{first:020}-{1:010}.checkpoint', made.checkpoint([], STATE, 1))

@@ -7,6 +7,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/types.h>
@@ -28,19 +29,19 @@ static void write_number_of_calls(void)
 
 	/* A build for coverage does not check the calls that write its counters. */
 	chosen_kind = '\0';
-	file = chosen_call ? nullptr : fopen("calls", "w");
+	file = chosen_call ? NULL : fopen("calls", "w");
 	if (file && (fprintf(file, "%ld\n", calls) < 0 || fclose(file) != 0))
 		abort();
 }
 
-[[gnu::constructor]] static void choose_failing_call(void)
+__attribute__((constructor)) static void choose_failing_call(void)
 {
 	char *words = getenv("FAIL_ONCE");
 
 	if (!words || atexit(write_number_of_calls) != 0)
 		abort();
 	chosen_call = strtol(words + 1, &words, 10);
-	chosen_error = strtol(words, nullptr, 10);
+	chosen_error = strtol(words, NULL, 10);
 	chosen_kind = *getenv("FAIL_ONCE");
 }
 
@@ -54,17 +55,17 @@ static bool is_failing_call(char kind)
 
 void *malloc(size_t size)
 {
-	return is_failing_call('a') ? nullptr : __libc_malloc(size);
+	return is_failing_call('a') ? NULL : __libc_malloc(size);
 }
 
 void *calloc(size_t nmemb, size_t size)
 {
-	return is_failing_call('a') ? nullptr : __libc_calloc(nmemb, size);
+	return is_failing_call('a') ? NULL : __libc_calloc(nmemb, size);
 }
 
 void *realloc(void *ptr, size_t size)
 {
-	return is_failing_call('a') ? nullptr : __libc_realloc(ptr, size);
+	return is_failing_call('a') ? NULL : __libc_realloc(ptr, size);
 }
 
 /* NOLINTBEGIN(bugprone-macro-parentheses, bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp): it takes types, and the names of glibc */
@@ -92,5 +93,5 @@ FAILING('o', int, -1, __open_2, (const char *path, int flags), path, flags)
 FAILING('o', int, -1, __open64_2, (const char *path, int flags), path, flags)
 FAILING('o', int, -1, openat, (int at, const char *path, int flags, int mode), at, path, flags,
         mode)
-FAILING('o', void *, nullptr, opendir, (const char *path), path)
+FAILING('o', void *, NULL, opendir, (const char *path), path)
 /* NOLINTEND(bugprone-macro-parentheses, bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
