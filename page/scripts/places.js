@@ -19,12 +19,16 @@ async function countOf(query, run, ...more) {
   return Number.parseInt((await run([...listCommand(query), ...more, '--count'])).output, 10);
 }
 
-async function neighboursByCount(query, place, count, run) {
-  const total = await countOf(query, run);
-  const tail = place.tail ?? (place.isBackward || place.since ? count : total);
+// The records from a point on need not be the last ones, so a jump stays a filter of all its pages.
+async function neighboursByCount(query, { since, jump, ...place }, count, run) {
+  const total = await countOf(query, run, ...(since ? [`--since=${since}`] : []));
+  const tail = place.tail ?? (place.isBackward ? count : total);
   const size = Math.min(pageSize(query), total - tail);
 
-  return { earlier: size > 0 && { tail: tail + size, size }, later: count > 0 && tail > count && { tail: tail - count } };
+  return {
+    earlier: size > 0 && { since, jump, tail: tail + size, size },
+    later: count > 0 && tail > count && { since, tail: tail - count },
+  };
 }
 
 // A page without rows is after the last record, and its point may be after the user's --until.
@@ -51,11 +55,7 @@ export function neighbours(query, place, result, rows, run) {
 // The point replaces the user's --since, so one that comes before it leads to the first page. Points may be times or words, so
 // they are compared by their records. A point that the command refuses stays, for the command to explain.
 export async function placeOfJump(query, point, run) {
-  const byOffset = { since: point, jump: point };
+  const isEarlier = hasOption(query, 'since') && (await countOf(query, run, `--since=${point}`)) >= (await countOf(query, run));
 
-  if (!query.isUnordered && !hasOption(query, 'since')) return byOffset;
-  const tail = await countOf(query, run, `--since=${point}`);
-
-  if (tail >= (await countOf(query, run))) return {};
-  return query.isUnordered && tail > 0 ? { tail, jump: point } : byOffset;
+  return isEarlier ? {} : { since: point, jump: point };
 }

@@ -41,7 +41,7 @@ def check_pages(desk, words, point):
     assert forwards == sum(pages_from(desk, desk.press('Last'), 'Earlier')[::-1], [])
     desk.page.fill('#point', str(point))
     if rest := sum(pages_from(desk, desk.press('Jump'), 'Later'), []):
-        assert rest == downloaded(desk) == forwards[-len(rest):]
+        assert rest == downloaded(desk) == [offset for offset in forwards if offset >= point]
     return len(forwards)
 
 
