@@ -14,7 +14,9 @@ setup() {
 
 # browse ARGUMENT...: sets $status, $output and $stderr
 browse() {
-	run --separate-stderr with_cpu_limit 40 "$KMETA_BIN/kmeta-browse" --print --utc "$@"
+	local seconds=40
+	[[ $(<"$KMETA_BIN/flags") != *-fsanitize* ]] || seconds=160
+	run --separate-stderr with_cpu_limit $seconds "$KMETA_BIN/kmeta-browse" --print --utc "$@"
 }
 
 # press KEYS [SIZE [ARGUMENT...]]: sets $output to the screen after these keys; the address is the quorum's

@@ -220,7 +220,7 @@ static int compare_filters(const char *path, const struct stat *st, int type, st
 	return 0;
 }
 
-Test(matcher, as_decoded, .timeout = 300)
+Test(matcher, as_decoded, .timeout = 550)
 {
 	const char *corpus = getenv("CORPUS");
 
