@@ -130,8 +130,7 @@ void sql_result_field(sqlite3_context *result, struct sql_cursor *c,
 		return;
 	}
 	unquote(&c->scratch);
-	if (bytes_are(kmeta_buffer_bytes(&c->scratch), SECRET_HIDDEN) &&
-	    secret_is_hidden(field, secret_is_config(fields)))
+	if (secret_is_masked(fields, field, kmeta_buffer_bytes(&c->scratch)))
 		sql_result_hidden(result);
 	else
 		sql_result_buffer(result, &c->scratch);

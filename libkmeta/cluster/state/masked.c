@@ -13,8 +13,7 @@ static bool is_masked(const struct kmeta_fields *fields, const struct kmeta_fiel
 
 	return (kind == KMETA_STRING || kind == KMETA_BYTES) &&
 	       !(field->schema->flags & KMETA_FIELD_ARRAY) &&
-	       bytes_are(field->value.bytes, SECRET_HIDDEN) &&
-	       secret_is_hidden(field, secret_is_config(fields));
+	       secret_is_masked(fields, field, field->value.bytes);
 }
 
 uint64_t masked_by_record(const struct kmeta_record *record, const struct kmeta_fields *fields)

@@ -400,8 +400,7 @@ static struct operand operand_of_field(const struct kmeta_fields *fields,
 	}
 	operand.is_empty = operand.kind == VALUE_NONE || bytes_are(kmeta_buffer_bytes(text), "[]");
 	/* A text dump may have the mask instead of the value, whatever the flags are. */
-	operand.is_hidden = bytes_are(kmeta_buffer_bytes(text), SECRET_HIDDEN) &&
-	                    secret_is_hidden(field, secret_is_config(fields));
+	operand.is_hidden = secret_is_masked(fields, field, kmeta_buffer_bytes(text));
 	return operand;
 }
 
