@@ -26,7 +26,7 @@ static const struct {
 static void put_hidden(sqlite3_context *result, const struct sql_path_function *f)
 {
 	/* The flags of an overloaded function may forbid a subtype, which only the command reads. */
-	if (f->sql->json_paths.are_replaced)
+	if (f->sql->options.owns_connection)
 		sql_result_hidden(result);
 	else
 		sqlite3_result_null(result);
@@ -180,7 +180,6 @@ int sql_json_paths_replace(sqlite3 *db, struct sql *sql)
 {
 	int code = SQLITE_OK;
 
-	sql->json_paths.are_replaced = true;
 	for (size_t i = 0; i < SQL_PATH_FUNCTIONS && code == SQLITE_OK; i++) {
 		sql->json_paths.at[i].sql = sql;
 		code = sqlite3_create_function(db, path_functions[i].name, 2,

@@ -25,7 +25,6 @@ struct sql_json_paths {
 		struct sql *sql;
 		sqlite3_stmt *original;
 	} at[SQL_PATH_FUNCTIONS];
-	bool are_replaced; /* for any argument, and not only for the columns of the tables */
 };
 
 struct sql {
