@@ -45,8 +45,8 @@ struct rows {
 	} words;                   /* the expressions of terms */
 	const struct sieve *sieve; /* of the filter's word; borrowed, or NULL */
 	struct kept kept;
-	int32_t unjudged
-		[2]; /* the lines that terms could not evaluate: for a value, and for a topic name */
+	/* The lines that terms could not evaluate, for lack of a value or of a topic name. */
+	int32_t unknown_lines, nameless_lines;
 	struct slot slots[SLOTS];
 	bool is_for_screen;
 	struct kmeta_page aside; /* for row_pages_aside() */
