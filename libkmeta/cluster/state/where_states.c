@@ -20,7 +20,7 @@
 /* The answers for 64 offsets. Offsets may leap, so only the blocks with an answer exist. */
 struct answer_block {
 	int64_t number;
-	uint64_t known, matches;
+	uint16_t answers[64]; /* 0: unknown. Else mark_of() the record, plus 1 if it matches */
 };
 
 struct where_states {
@@ -48,36 +48,41 @@ struct where_states {
 
 /* ---- answers ---- */
 
-static bool keep_answer(struct where_states *s, int64_t offset, enum truth truth)
+/* A damaged log can have two records at one offset, of which the replay has applied only one. */
+static uint16_t mark_of(const struct kmeta_record *record)
 {
+	return (uint16_t)(table_hash(0, record->value.data, record->value.size) << 2 | 2);
+}
+
+static bool keep_answer(struct where_states *s, const struct kmeta_record *record, enum truth truth)
+{
+	const int64_t number = record->offset >> 6;
 	bool has_room = true;
 
+	if (truth == TRUTH_UNKNOWN)
+		return true;
 	pthread_mutex_lock(&s->lock);
-	if (!s->answers.count || s->answers.at[s->answers.count - 1].number < offset >> 6)
+	if (!s->answers.count || s->answers.at[s->answers.count - 1].number < number)
 		has_room = ARRAY_APPEND(s->answers.at, s->answers.count, s->answers.capacity,
-		                        (struct answer_block){ .number = offset >> 6 });
-	if (has_room && s->answers.at[s->answers.count - 1].number == offset >> 6) {
-		s->answers.at[s->answers.count - 1].known |= (uint64_t)(truth != TRUTH_UNKNOWN)
-		                                             << (offset & 63);
-		s->answers.at[s->answers.count - 1].matches |= (uint64_t)(truth == TRUTH_TRUE)
-		                                               << (offset & 63);
-	}
+		                        (struct answer_block){ .number = number });
+	if (has_room && s->answers.at[s->answers.count - 1].number == number)
+		s->answers.at[s->answers.count - 1].answers[record->offset & 63] =
+			mark_of(record) | (truth == TRUTH_TRUE);
 	pthread_mutex_unlock(&s->lock);
 	return has_room;
 }
 
-enum truth where_states_judge(struct where_states *s, int64_t offset)
+enum truth where_states_judge(struct where_states *s, const struct kmeta_record *record)
 {
-	struct answer_block block = {};
+	uint16_t answer = 0;
 	size_t count;
 
 	pthread_mutex_lock(&s->lock);
-	count = COUNT_UP_TO(s->answers.at, s->answers.count, number, offset >> 6);
-	if (count && s->answers.at[count - 1].number == offset >> 6)
-		block = s->answers.at[count - 1];
+	count = COUNT_UP_TO(s->answers.at, s->answers.count, number, record->offset >> 6);
+	if (count && s->answers.at[count - 1].number == record->offset >> 6)
+		answer = s->answers.at[count - 1].answers[record->offset & 63];
 	pthread_mutex_unlock(&s->lock);
-	return block.known >> (offset & 63) & 1 ? truth_of(block.matches >> (offset & 63) & 1)
-	                                        : TRUTH_UNKNOWN;
+	return (answer & ~1) == mark_of(record) ? truth_of(answer & 1) : TRUTH_UNKNOWN;
 }
 
 /* END: the state lacks the entity, or the change has none of the fields. */
@@ -113,7 +118,7 @@ static enum kmeta_status judge_applied(void *context, const struct replay *r)
 	status = entity_after(s, r, &after);
 	if (status != KMETA_OK)
 		return status == KMETA_END ? KMETA_OK : KMETA_FAILED;
-	return keep_answer(s, r->record->offset,
+	return keep_answer(s, r->record,
 	                   where_judge_after(s->terms, r->partition ? nullptr : r->fields, &after,
 	                                     &s->room)) &&
 	                       !s->room.failed

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * where_states.h: judges the changes of partitions or brokers by the entity after them. A replay beside
- * the reader keeps two bits for each offset, so the reader may ask in any order.
+ * the reader keeps two bytes for each offset, so the reader may ask in any order.
  */
 #ifndef KMETA_STATE_WHERE_STATES_H
 #define KMETA_STATE_WHERE_STATES_H
@@ -28,7 +28,7 @@ KMETA_CHECKED enum kmeta_status where_states_read(struct where_states *s,
                                                   kmeta_progress *progress, void *context,
                                                   struct kmeta_finding *why);
 
-/* Judges the change at an offset by what was read. Another thread may be reading. */
-enum truth where_states_judge(struct where_states *s, int64_t offset);
+/* Judges a change by what was read. Another thread may be reading. */
+enum truth where_states_judge(struct where_states *s, const struct kmeta_record *record);
 
 #endif

@@ -116,6 +116,15 @@ def test_a_hole_makes_the_other_field_unknown_until_it_is_set():
     assert ask(SHRUNK, 'node') == ([2, 5, 6], 1)
 
 
+def test_a_record_at_a_repeated_offset_does_not_get_the_answer_of_the_first():
+    with write_log(change(isr=[1])).open('ab') as segment:
+        segment.write(batch([change(isr=[1, 2])], offset=2))
+    for order in [], ['--reverse']:
+        done = kmeta('dump', '--json', SHRUNK, *order, 'node', statuses=None)
+        assert [json.loads(line)['data']['isr'] for line in done.stdout.splitlines()] == [[1]]
+        assert '1 record could not be evaluated' in done.stderr
+
+
 def test_only_a_committed_transaction_changes_the_state():
     begin, end, abort = (bytes([1, kind, 0, 0]) for kind in (23, 24, 25))
     write_log(begin, change(replicas=[1]), abort, change(isr=[1]), begin, change(replicas=[1]), change(replicas=[1, 3]), end)
