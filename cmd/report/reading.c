@@ -158,7 +158,8 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
 	const struct problems_input input = { .path = r->log.best->path,
 		                              .dialect = r->common.dialect,
 		                              .files = &r->common.configs,
-		                              .state = kmeta_story_image(r->story) };
+		                              .state = kmeta_story_image(r->story),
+		                              .watched = story_watched_state(r->story) };
 
 	return problems_of_input(&input, &options, why);
 }

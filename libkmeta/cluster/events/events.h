@@ -30,10 +30,13 @@ void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *f
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
 /*
- * Call this before the first event. The state is then watched if problems_of_input() could not replay
- * its past: that of a pipe, of several nodes, or of a partial state. False: out of memory.
+ * Call this before the first event. If the story passes over all that problems_of_input() would replay,
+ * its state is then watched, which spares that replay. False: out of memory.
  */
 KMETA_CHECKED bool story_watch_problems(struct kmeta_story *story);
+
+/* Returns that state, after the last event. NULL: it was not watched, or began without a snapshot. */
+struct kmeta_image *story_watched_state(struct kmeta_story *story);
 
 /* Of the event that kmeta_story_next() returned last, and valid as long as its texts. */
 const struct event_harm *story_event_harm(const struct kmeta_story *story);

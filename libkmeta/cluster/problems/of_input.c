@@ -4,6 +4,7 @@
 
 #include "cluster/problems/since.h"
 #include "cluster/problems/since_load.h"
+#include "core/base/finding.h"
 #include "core/base/path.h"
 
 /* No replay leads to a predicted state, and none from a snapshot to a partial one. */
@@ -11,7 +12,8 @@ static bool needs_replay(const struct problems_input *input)
 {
 	const struct kmeta_image *state = input->state;
 
-	return !(state && (since_of(state) || state->is_partial || state->is_predicted)) &&
+	return !(state && ((since_of(state) && !input->watched) || state->is_partial ||
+	                   state->is_predicted)) &&
 	       !path_is_read_once(input->path);
 }
 
@@ -26,6 +28,7 @@ static enum kmeta_status replay_past(struct kmeta_image **image, const struct pr
 		                                    .progress = input->progress,
 		                                    .context = input->context,
 		                                    .since = true,
+		                                    .since_checkpoint = input->watched,
 		                                    .walk_flags = KMETA_WALK_NEWEST };
 	const struct kmeta_point point = { .kind = KMETA_POINT_OFFSET, .value = end_offset };
 
@@ -33,10 +36,14 @@ static enum kmeta_status replay_past(struct kmeta_image **image, const struct pr
 		return why->code == KMETA_OUT_OF_MEMORY || why->code == KMETA_STOPPED ? KMETA_FAILED
 		                                                                      : KMETA_END;
 	image_take_files(*image, input->files);
-	if ((*image)->moment.end_offset == end_offset)
+	if ((*image)->moment.end_offset != end_offset) {
+		image_discard(image);
+		return KMETA_END;
+	}
+	if (!input->watched || since_move(input->watched, *image))
 		return KMETA_OK;
 	image_discard(image);
-	return KMETA_END;
+	return finding_memory(why);
 }
 
 enum kmeta_status problems_of_input(const struct problems_input *input,

@@ -20,6 +20,12 @@ struct problems_input {
 	const struct kmeta_image *state;
 	int64_t end_offset;
 
+	/*
+	 * The same state, if it was watched from an older snapshot. Only a load from the newest one shows
+	 * what the node's next start gets wrong, so its watcher moves to such a load.
+	 */
+	struct kmeta_image *watched;
+
 	/* Gets the state with its past if that was replayed, for more searches. The caller frees it. */
 	struct kmeta_image **replayed;
 };
