@@ -16,14 +16,26 @@ static enum kmeta_status check_keeping(const struct recover *s, struct kmeta_fin
 	return KMETA_OK;
 }
 
+/* NULL: a new snapshot would have everything. */
+static const char *find_unknown_data(const struct recover *s)
+{
+	if (s->common.unknown.kinds.count)
+		return "a snapshot would omit these records";
+	if (!kmeta_image_is_understood(s->r.state))
+		return UNKNOWN_WRITER ", with an unknown feature level";
+	return s->r.state->has_unknown_tags
+	               ? "a snapshot would omit the unknown tagged fields of some records (see kmeta dump)"
+	               : nullptr;
+}
+
 enum kmeta_status recover_check_understood(struct recover *s, struct kmeta_finding *why)
 {
-	const bool has_records = s->common.unknown.kinds.count;
+	const char *const fault = find_unknown_data(s);
 
 	common_say_unknown(&s->common);
 	if (s->asked.keep_log)
 		return check_keeping(s, why);
-	if (!has_records && kmeta_image_is_understood(s->r.state))
+	if (!fault)
 		return KMETA_OK;
 	recovery_note_loss(&s->r);
 	return s->asked.force
@@ -31,9 +43,7 @@ enum kmeta_status recover_check_understood(struct recover *s, struct kmeta_findi
 	               : common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 	                              "%s. Use --keep-log to copy the log as is, or --force to "
 	                              "write only the recognized data",
-	                              has_records ? "a snapshot would omit these records"
-	                                          : UNKNOWN_WRITER
-	                                      ", with an unknown feature level");
+	                              fault);
 }
 
 /* ---- the copy ---- */

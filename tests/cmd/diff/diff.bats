@@ -282,7 +282,7 @@ changed/00000000000000000310.log" ]
 	said 'these fields are not compared'
 	run -0 --separate-stderr "$KMETA_BIN/kmeta-image" -o hash "$node"
 	said 'these fields are not included in the hash'
-	run -1 --separate-stderr "$KMETA_BIN/kmeta-recover" --voters=1 --out=new "$node"
+	run -1 --separate-stderr "$KMETA_BIN/kmeta-recover" --force --voters=1 --out=new "$node"
 	said 'these fields will be omitted from the new snapshot'
 	run -1 "$KMETA_BIN/kmeta-recover" -q --voters=1 --keep-log --out=kept "$node"
 	"$KMETA_BIN/kmeta-dump" kept | grep -q tag100
