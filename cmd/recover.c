@@ -382,6 +382,7 @@ static const struct command recover_command = {
 	.takes = TAKES_DISKS,
 	.writes_records = true,
 	.drops_unknown = true,
+	.prints_plan = true,
 	.least = 1,
 	.missing = "specify one or more directories, snapshots or segments",
 	.check = recover_check,

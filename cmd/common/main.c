@@ -62,6 +62,17 @@ static void keep_arguments(struct common *c, int argc, char **argv)
 	}
 }
 
+/* It reads the words itself, since an error in an earlier option ends the parsing. */
+static bool asks_for_script(int argc, char **argv)
+{
+	for (int i = 1; i < argc; i++)
+		if (!strcmp(argv[i], "-osh") || !strcmp(argv[i], "--output=sh") ||
+		    (!strcmp(argv[i], "sh") && *argv[i - 1] == '-' &&
+		     (!strcmp(argv[i - 1], "--output") || text_ends_with(argv[i - 1], "o"))))
+			return true;
+	return false;
+}
+
 static void note_missing_zone(struct common *c)
 {
 	const char *zone = getenv("TZ");
@@ -86,6 +97,7 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	/* Among our own colours, one in the name of a file would pass. */
 	for (int i = 1; i < argc; i++)
 		is_harmless &= !strchr(argv[i], '\x1b');
+	c->owes_script = command->prints_plan && asks_for_script(argc, argv);
 	keep_arguments(c, argc, argv);
 	restart_begin(c, argc, argv);
 	command_parse(c, argc, argv);
@@ -169,6 +181,8 @@ int common_main(struct common *c, int argc, char **argv)
 	}
 	output_close(&c->out);
 	c->trouble |= memory_limit_explain();
+	if (c->trouble)
+		common_fail_script(c);
 	restart_release(c);
 	common_release_operands(c);
 	free(c->typed);

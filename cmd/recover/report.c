@@ -209,6 +209,9 @@ static void put_recover_json(const struct recover *s, struct kmeta_buffer *out)
 
 void recover_report(struct recover *s)
 {
+	const bool is_written = s->asked.out_kind == OUT_DIRECTORY && s->asked.out && !s->dry_run;
+	const struct place result = { .path = s->asked.out, .mode = s->mode };
+
 	if (s->asked.keep_log) {
 		say_kept(s, &s->r.result.text);
 	} else {
@@ -219,7 +222,7 @@ void recover_report(struct recover *s)
 		say_made(s, &s->r.result.text);
 	}
 	say_beware(s, &s->r.result.text);
-	if (s->asked.out_kind == OUT_DIRECTORY && s->asked.out && !s->dry_run)
+	if (is_written)
 		common_offer_script(&s->common, &s->r.result.plan, s->asked.out);
 	plan_set_variables(&s->r.result.plan, &s->common.configs);
 	s->common.different |= s->r.result.has_loss;
@@ -230,7 +233,8 @@ void recover_report(struct recover *s)
 		put_recover_json(s, &s->common.out.buffer);
 	else if (s->format == PLAN_AS_SCRIPT)
 		common_print_script(&s->common, &s->r.result.plan,
-		                    kmeta_buffer_bytes(&s->r.result.text));
+		                    kmeta_buffer_bytes(&s->r.result.text),
+		                    is_written ? &result : nullptr);
 	else
 		plan_put_text(&s->r.result.text, &s->r.result.plan, s->asked.verbose);
 	recover_print(s, false);

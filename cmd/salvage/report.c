@@ -242,7 +242,8 @@ static void say_next_steps(struct salvage *s)
 		"records. If the other controllers still have a majority, let the node replicate "
 		"from them instead");
 	if (s->format == PLAN_AS_SCRIPT) {
-		common_print_script(&s->common, &s->plan, kmeta_buffer_bytes(&s->report));
+		common_print_script(&s->common, &s->plan, kmeta_buffer_bytes(&s->report),
+		                    s->dry_run ? nullptr : &s->place);
 	} else if (is_json(s)) {
 		for (size_t n = 0; n < s->plan.count; n++) {
 			buffer_text(&text, n ? "; " : "");

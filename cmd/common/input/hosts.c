@@ -115,7 +115,7 @@ static char *new_place_of_host(struct common *c, const char *name)
 		common_usage(c, "out of memory");
 	if (archives_new_place(c, shown, &path, &why) != KMETA_OK) {
 		common_say(c, &why);
-		exit(EXIT_TROUBLE);
+		common_give_up(c);
 	}
 	free(shown);
 	return path;

@@ -2,8 +2,12 @@
 /* plan_output.c: prints a plan with its report. */
 #include "plan_output.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
+#include "../open_place.h"
+#include "cluster/state/settings.h"
+#include "core/base/finding.h"
 #include "core/base/path.h"
 #include "core/base/quote.h"
 #include "core/print/json_writer.h"
@@ -39,11 +43,35 @@ void output_lines_as_json(struct kmeta_buffer *out, const char *key, struct kmet
 			member_bytes(out, NULL, line);
 }
 
-void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report)
+/* The result and the printed script are complete without the copy, so a failure is only a warning. */
+static void keep_script(struct common *c, const struct place *result, struct kmeta_bytes script)
 {
+	char *path = logdir_join(result->path, INSTALL_FILE);
+	struct place place = { .path = path, .mode = result->mode };
+	struct kmeta_finding why;
+
+	if ((path ? place_open(&place, &why) : finding_memory(&why)) != KMETA_OK ||
+	    place_write_file(&place, INSTALL_FILE, script, &why) != KMETA_OK ||
+	    place_finish(&place, INSTALL_FILE, &why) != KMETA_OK)
+		common_warn(c, why.code, "%s has no copy of the script: %s", result->path,
+		            why.message);
+	place_close(&place);
+	free(path);
+}
+
+void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report,
+                         const struct place *result)
+{
+	struct kmeta_buffer script = { 0 };
+
 	if ((!c->quiet || p->risks.size) && report.size && !isatty(STDOUT_FILENO))
 		output_message(&c->out, report);
-	plan_put_script(&c->out.buffer, p, report);
+	plan_put_script(&script, p, report);
+	if (result && !script.failed)
+		keep_script(c, result, kmeta_buffer_bytes(&script));
+	buffer_append(&c->out.buffer, &script);
+	kmeta_buffer_release(&script);
+	c->owes_script = false;
 }
 
 void common_print_choices(struct common *c, enum plan_format format, const struct plan *p,

@@ -5,6 +5,7 @@
 
 #include "../command.h"
 #include "repair/plan/plan.h"
+#include "repair/store/place.h"
 
 enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
 
@@ -30,8 +31,12 @@ void output_step(struct output *out, const struct plan *p, size_t number, bool i
 /* Appends an array of strings. */
 void output_lines_as_json(struct kmeta_buffer *out, const char *key, struct kmeta_bytes lines);
 
-/* Prints the script. People redirect it to a file, so "report" also goes to standard error. */
-void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report);
+/*
+ * Prints the script. People redirect it to a file, so "report" also goes to standard error.
+ * The directory "result", unless it is NULL, gets a copy, since a repeated command overwrites that file.
+ */
+void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report,
+                         const struct place *result);
 
 /* The same for a writer that refuses, and prints its choices: a script must not seem to be there. */
 void common_print_choices(struct common *c, enum plan_format format, const struct plan *p,

@@ -2,10 +2,32 @@
 /* usage.c: ends the process with a message. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "../command.h"
 #include "../memory_limit.h"
+#include "cluster/state/settings.h"
 #include "core/base/quote.h"
+
+/* The shell has created the file already, and an empty script would succeed at every step. */
+void common_fail_script(const struct common *c)
+{
+	if (c->owes_script && !isatty(STDOUT_FILENO))
+		printf("#!/bin/sh\n"
+		       "echo \"$0: %s failed, and generated no script. Correct the error that it reported, and run it again.%s\" >&2\n"
+		       "exit 2\n",
+		       c->command->name,
+		       c->command->writes_records
+		               ? " If an earlier run has succeeded, its script is " INSTALL_FILE
+		                 " in its --out directory."
+		               : "");
+}
+
+void common_give_up(const struct common *c)
+{
+	common_fail_script(c);
+	exit(EXIT_TROUBLE);
+}
 
 void common_usage(const struct common *c, const char *format, ...)
 {
@@ -22,5 +44,5 @@ void common_usage(const struct common *c, const char *format, ...)
 	fprintf(stderr, "%s: %.*s (%s --help)\n", c->out.command, (int)shown.size,
 	        shown.at ? shown.at : "", c->out.command);
 	kmeta_buffer_release(&shown);
-	exit(EXIT_TROUBLE);
+	common_give_up(c);
 }

@@ -27,6 +27,9 @@
 /* The script with which a recovery checks the disks that were not its inputs. */
 #define CHECK_FILE "check.sh"
 
+/* The copy of a script that -o sh has printed. */
+#define INSTALL_FILE "install.sh"
+
 /* Returns the resource's own value, borrowed until it changes. Without "data": it has none. */
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name);

@@ -18,7 +18,8 @@ static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.c
 	                                           ".lock",         CLEAN_STOP_FILE,
 	                                           "lost+found",    "fetch.json",
 	                                           COLLECTED_FILE,  REMOTE_INDEXES_FOLDER,
-	                                           RELEASE_FILE,    CHECK_FILE };
+	                                           RELEASE_FILE,    CHECK_FILE,
+	                                           INSTALL_FILE };
 
 /* Kafka writes each small file under a temporary name first. */
 static bool is_file_or_its_draft(const char *name, const char *file)
