@@ -18,7 +18,7 @@ static inline struct quorum_question common_question(struct common *c,
 		common_allocated(c, NULL);
 	own.configs = &c->configs;
 	own.unsearched = c->unsearched;
-	own.empty_sibling = c->empty_sibling;
+	own.empty = c->empty;
 	own.report = common_report;
 	own.verifying.size = sizeof(own.verifying);
 	own.verifying.dialect = c->dialect;

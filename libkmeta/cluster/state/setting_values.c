@@ -6,15 +6,26 @@
 #include <math.h>
 
 #include "cluster/state/server_files.h"
+#include "cluster/state/side_text.h"
 #include "core/base/buffer.h"
 #include "core/base/chars.h"
 #include "core/base/near.h"
 #include "core/print/secret.h"
 
+/* In SCHEME://ID@HOST:PORT, which is a mistyped voter, the number is no login. */
+static struct kmeta_bytes cut_login(struct kmeta_bytes value)
+{
+	const struct kmeta_bytes open = secret_cut_url(value);
+	struct kmeta_bytes rest = bytes_at(value.data + open.size, value.size - open.size);
+	const bool has_id = side_text_natural(config_part(&rest, '@'), INT32_MAX) >= 0;
+
+	return has_id && !bytes_find(rest, "@") && !bytes_find(rest, "=") ? value : open;
+}
+
 /* A missing newline may have joined a secret to the value, after any separator of a properties file. */
 static size_t quoted_size_of(struct kmeta_bytes value)
 {
-	const struct kmeta_bytes open = secret_cut_url(secret_cut_embedded(value));
+	const struct kmeta_bytes open = cut_login(secret_cut_embedded(value));
 
 	for (size_t i = 0; i < open.size; i++)
 		if (open.data[i] == '=' || open.data[i] == ' ' || open.data[i] == '\t')

@@ -10,7 +10,6 @@
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
-#include "diagnose/node/disk.h"
 #include "diagnose/node/rotated.h"
 
 enum {
@@ -23,8 +22,9 @@ enum {
 
 static const char *fault_of(struct kmeta_bytes bytes)
 {
+	/* Kafka creates the file under its final name, so a copy or a kill can find it unfinished. */
 	if (bytes.size < WHOLE)
-		return "the file is incomplete";
+		return NULL;
 	if (wire_get16(bytes.data) != LATEST_VERSION)
 		return "unsupported version (expected 1)";
 	if (crc32c(bytes.data + BODY, bytes.size - BODY) != wire_get32(bytes.data + 2))
@@ -32,16 +32,6 @@ static const char *fault_of(struct kmeta_bytes bytes)
 	if (bytes.size != WHOLE || wire_get32(bytes.data + BODY))
 		return "unexpected producer state for a metadata log";
 	return NULL;
-}
-
-/* Kafka creates the file under its final name, and a busy machine can take long to fill it. */
-static bool may_be_unfinished(const struct companions *c, size_t size)
-{
-	char *log_directory = size < WHOLE ? logdir_join(c->directory, "..") : NULL;
-	const bool is_running = log_directory && disk_is_locked(log_directory);
-
-	free(log_directory);
-	return is_running;
 }
 
 /* Checks a producer snapshot. Kafka deletes one that it cannot read, and reads the log instead. */
@@ -55,7 +45,7 @@ static void check_snapshot(struct companions *c, const char *path)
 	if (status == KMETA_FAILED) {
 		why.file = path;
 		findings_keep(c->findings, &why);
-	} else if (status == KMETA_OK && fault && !may_be_unfinished(c, text.size)) {
+	} else if (status == KMETA_OK && fault) {
 		findings_add(c->findings, KMETA_BAD_PRODUCERS, path, 0, -1, "%s", fault);
 	}
 	side_text_release(&text);

@@ -3,6 +3,7 @@
 #ifndef KMETA_QUORUM_QUESTION_H
 #define KMETA_QUORUM_QUESTION_H
 
+#include "core/log/search.h"
 #include "diagnose/node/config.h"
 #include "diagnose/node/disk.h"
 #include "kmeta/check.h"
@@ -28,9 +29,9 @@ struct quorum_question {
 	size_t count;
 	const struct disk_scope *scopes; /* one for each path; may be NULL */
 	const struct configs *configs;   /* of the servers; may be NULL */
-	const char *unsearched;    /* an operand that could not be searched in full; may be NULL */
-	const char *empty_sibling; /* an empty directory in a given parent; may be NULL */
-	int64_t now;               /* milliseconds since 1970; 0: say no ages */
+	const char *unsearched; /* an operand that could not be searched in full; may be NULL */
+	struct empty_siblings empty;
+	int64_t now; /* milliseconds since 1970; 0: say no ages */
 
 	/* What is wanted. */
 	struct kmeta_verify_options verifying;

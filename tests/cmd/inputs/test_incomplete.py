@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """Holds one rule against copies that lack records: an answer is either whole, or says what is missing."""
-import fcntl
 import gzip
 import json
 import re
@@ -216,16 +215,13 @@ def test_temporary_files_of_kafka_are_expected():
     assert '.tmp' not in kmeta('verify', '--json', 'node').stdout
 
 
-def test_a_producer_snapshot_may_be_unfinished_only_while_kafka_runs():
+def test_an_unfinished_producer_snapshot_is_no_fault():
     shutil.copytree(REAL, 'node')
     snapshot = segment(310).with_suffix('.snapshot')
     snapshot.write_bytes(b'')
-    with Path('node/.lock').open('w') as lock:
-        assert 'bad-producer-state' in kmeta('verify', 'node', statuses=(1,)).stdout
-        fcntl.lockf(lock, fcntl.LOCK_EX)
-        assert 'bad-producer-state' not in kmeta('verify', 'node').stdout
-        snapshot.write_bytes(bytes(10))
-        assert 'bad-producer-state' in kmeta('verify', 'node', statuses=(1,)).stdout
+    kmeta('verify', 'node')
+    snapshot.write_bytes(bytes(10))
+    assert 'bad-producer-state' in kmeta('verify', 'node', statuses=(1,)).stdout
 
 
 def test_no_step_rewrites_properties_of_a_newer_version():

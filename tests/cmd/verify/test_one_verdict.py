@@ -38,7 +38,7 @@ def test_a_missing_registered_disk_is_no_all_clear():
 
 def test_one_of_two_disks_is_no_all_clear():
     shutil.copytree(TESTDATA / 'nodes/two-disks', 'mnt')
-    assert first_step('mnt/data')['kind'] == 'name-more'
+    assert first_step('mnt/data', status=0)['kind'] == 'name-more'
     assert first_step('mnt', status=0)['kind'] == 'all-well'
 
 

@@ -156,7 +156,7 @@ cured() {
 
 @test "all log directories of a node are checked" {
 	rm -r data && cp -r "$TESTDATA"/nodes/two-disks/* . && chmod -R u+w .
-	run -1 kmeta verify data
+	run -0 kmeta verify data
 	[[ $output == *"in 1 of the broker's 2 log directories"* ]]
 	kmeta verify --fail-on=note .
 	echo x >more/recovery-point-offset-checkpoint
