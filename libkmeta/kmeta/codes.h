@@ -763,10 +763,15 @@
 	X(LEFTOVER_PARTITION, WARNING, "leftover-partition", \
 	  "a partition's topic is not in the metadata log, and was probably deleted", \
 	  "A broker that catches up from a snapshot does not receive the record that deleted a " \
-	  "topic. It will mark the directory as stray on startup; release 3.6 deletes it. This " \
-	  "finding is reported only by kmeta verify --before-start.", \
+	  "topic. It will mark the directory as stray on startup; release 3.6 deletes it.", \
 	  "No action is needed if the topic was deleted. Otherwise, run kmeta on all nodes' " \
-	  "log directories.")
+	  "log directories.") \
+	X(PARTITION_GAP, WARNING, "partition-gap", \
+	  "the only replica of a partition lacks segments before its end", \
+	  "A segment was deleted together with its indexes, so consumers skip its records. A " \
+	  "start loses nothing more. This finding is reported only by kmeta verify " \
+	  "--before-start; other checks report missing-partition.", \
+	  "Stop the broker, and restore the segments from a backup if you have one.")
 /* clang-format on */
 
 /*

@@ -9,11 +9,11 @@ from kit.batches import batch
 TOPIC = b'orders'.ljust(16)
 
 
-def write_broker(node, fates, start=0, isr=(2, 3), configs=()):
+def write_broker(node, fates, start=0, isr=(2, 3), configs=(), replicas=(2, 3)):
     """Segment N has the record N. `fates` has the suffixes of its files, and the last segment is whole."""
     home = Path(f'node-{node}')
     records = [made.feature('metadata.version', 25), made.broker(2, False), made.broker(3, False),
-               made.topic('orders', TOPIC), made.partition(TOPIC, 0, [2, 3], list(isr), 0),
+               made.topic('orders', TOPIC), made.partition(TOPIC, 0, list(replicas), list(isr), 0),
                *(made.config(2, 'orders', *config) for config in configs)]
     shutil.rmtree(home, ignore_errors=True)
     made.write_node(home, node, bytes([node] * 16))

@@ -155,8 +155,8 @@ Test(unpack, segments_in_any_order_and_in_any_pieces)
 		scan_in_pieces(&folder, 10, &newer, piece);
 		scan_in_pieces(&folder, 0, &older, piece);
 		cr_assert_eq(folder_scan_close(&folder, 0), (int64_t)(older.size + newer.size));
-		tail = folder_scan_tail(&folder, true);
-		loaded = folder_scan_load(&folder, 0, tail);
+		tail = folder_scan_tail(&folder);
+		loaded = folder_scan_load(&folder, tail);
 		cr_assert(tail.offset == 14 && tail.epoch == 5 && tail.producer_id == 8 &&
 		          tail.bytes == (int64_t)(older.size + newer.size));
 		cr_assert(loaded.offset == 11 && loaded.epoch == 4 && loaded.producer_id == 1007);

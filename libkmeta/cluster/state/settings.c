@@ -158,11 +158,12 @@ bool topic_is_tiered(const struct kmeta_image *image, struct kmeta_bytes topic)
 	return setting_is_true(image_setting(image, RESOURCE_TOPIC, topic, TIERED_SETTING));
 }
 
-bool topic_is_compacted(const struct kmeta_image *image, struct kmeta_bytes topic)
+bool topic_is_compacted(const struct kmeta_image *image, const struct config *file,
+                        struct kmeta_bytes topic)
 {
 	struct setting_value value;
 	const struct kmeta_bytes policy =
-		setting_in_effect(scope_of_cluster(image, NULL), topic, POLICY_SETTING, &value);
+		setting_in_effect(scope_of_file(image, file), topic, POLICY_SETTING, &value);
 
 	return bytes_find(policy, "compact");
 }

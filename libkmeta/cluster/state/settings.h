@@ -97,7 +97,10 @@ void image_take_files(struct kmeta_image *image, const struct configs *files);
 bool setting_is_true(struct kmeta_bytes value);
 
 bool topic_is_tiered(const struct kmeta_image *image, struct kmeta_bytes topic);
-bool topic_is_compacted(const struct kmeta_image *image, struct kmeta_bytes topic);
+
+/* "file" may be NULL. */
+bool topic_is_compacted(const struct kmeta_image *image, const struct config *file,
+                        struct kmeta_bytes topic);
 
 /* The second lag is Kafka's default, so a person who stops the cleaner has no reason to set it. */
 bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic);

@@ -42,6 +42,7 @@ struct segment_file {
 	struct folder_files *files;
 	struct segment *segment;
 	int fd;
+	bool ends_if_sparse;
 };
 
 /* False: there is no whole batch from this position on. */
@@ -63,7 +64,8 @@ static bool scan_segment_file(const struct segment_file *s, int64_t position, bo
 		piece += -(uintptr_t)piece % BLOCK;
 	segment_scan_begin(&scan, s->segment, position, checks);
 	while (piece && (position = segment_scan_skip(&scan)) < s->segment->size &&
-	       (checks ? !s->segment->is_corrupt : scan.garbage < GARBAGE_MOST)) {
+	       (checks ? !s->segment->is_corrupt : scan.garbage < GARBAGE_MOST) &&
+	       !(s->ends_if_sparse && s->segment->is_sparse)) {
 		const int64_t left = s->segment->size - position;
 		const ssize_t n =
 			pread(s->fd, piece, left < (int64_t)most ? (size_t)left : most, position);
@@ -136,10 +138,10 @@ static void scan_segment_tail(const struct segment_file *s)
 	close_if_open(index);
 }
 
-static void read_segment_file(void *context, struct segment *segment, bool checks)
+static void read_segment_file(void *context, struct segment *segment, enum segment_part part)
 {
 	struct folder_files *f = context;
-	struct segment_file s = { f, segment, -1 };
+	struct segment_file s = { f, segment, -1, part == SEGMENT_HEADERS };
 
 	if (segment->is_read)
 		return;
@@ -148,9 +150,11 @@ static void read_segment_file(void *context, struct segment *segment, bool check
 		note_file_error(f, errno);
 		return;
 	}
-	if (checks || (f->checks && segment->is_to_check))
+	if (part == SEGMENT_HEADERS)
+		scan_segment_file(&s, 0, false);
+	else if (part == SEGMENT_WHOLE || (f->checks && segment->is_to_check))
 		segment->is_read = scan_segment_file(&s, 0, true) && !segment->is_corrupt;
-	if (!checks && !segment->is_read)
+	if (part == SEGMENT_END && !segment->is_read)
 		scan_segment_tail(&s);
 	close(s.fd);
 }

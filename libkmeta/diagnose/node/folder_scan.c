@@ -146,25 +146,10 @@ static void merge_companions(struct folder_scan *scan)
 	scan->count = count;
 }
 
-/* After a crash Kafka checks the segment that has the recovery point, and all after it. */
-static bool is_unsynced(const struct folder_scan *scan, size_t n, int64_t recovery_point)
-{
-	return recovery_point != ALL_SYNCED &&
-	       (n + 1 == scan->count || scan->segments[n + 1].base > recovery_point);
-}
-
 /* It also checks a segment whose index it has to write again. */
-static bool is_checked_by_kafka(const struct folder_scan *scan, size_t n, int64_t recovery_point)
+static bool is_checked_by_kafka(const struct segment *segment)
 {
-	return scan->segments[n].size &&
-	       (!scan->segments[n].has_index || is_unsynced(scan, n, recovery_point));
-}
-
-/* Of a stopped broker, Kafka would serve a corrupt batch. All segments would take too long. */
-static bool is_checked(const struct folder_scan *scan, size_t n, int64_t recovery_point)
-{
-	return is_checked_by_kafka(scan, n, recovery_point) ||
-	       (scan->segments[n].size && n + 1 == scan->count);
+	return segment->size && (!segment->has_index || segment->is_unsynced);
 }
 
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
@@ -174,13 +159,27 @@ int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 	array_sort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
 	merge_companions(scan);
 	for (size_t n = 0; n < scan->count; n++) {
-		scan->segments[n].is_to_check = is_checked(scan, n, recovery_point);
-		bytes += scan->segments[n].is_to_check ? scan->segments[n].size : 0;
+		struct segment *s = &scan->segments[n];
+		const bool is_last = n + 1 == scan->count;
+
+		/* After a crash Kafka checks the segment that has the recovery point, and all after it. */
+		s->is_unsynced =
+			recovery_point != ALL_SYNCED && (is_last || s[1].base > recovery_point);
+		/* Of a stopped broker, Kafka would serve a corrupt batch. All segments would take too long. */
+		s->is_to_check = is_checked_by_kafka(s) || (s->size && is_last);
+		bytes += s->is_to_check ? s->size : 0;
 	}
 	return bytes;
 }
 
 /* ---- the end ---- */
+
+static void read_part(const struct folder_scan *scan, struct segment *segment,
+                      enum segment_part part)
+{
+	if (scan->read)
+		scan->read(scan->context, segment, part);
+}
 
 /* Returns the last batch of the first "count" segments. Only the newest can be torn, or preallocated. */
 static struct last_batch find_last_batch(const struct folder_scan *scan, size_t count)
@@ -192,8 +191,7 @@ static struct last_batch find_last_batch(const struct folder_scan *scan, size_t 
 
 		if (!segment->size)
 			continue;
-		if (scan->read)
-			scan->read(scan->context, segment, false);
+		read_part(scan, segment, SEGMENT_END);
 		if (segment->tail.end_offset >= 0)
 			return segment->tail;
 		tries++;
@@ -215,22 +213,42 @@ static void end_at_batch(struct folder_end *end, struct last_batch last, int64_t
 	take_producer_id(end, last.producer_id);
 }
 
-/* A segment whose end is unknown proves nothing: retention may just have deleted it. */
-static struct offset_range find_gap_of_segments(const struct folder_scan *scan)
+/* It reads a copy, since the scan may end before the tail. */
+static bool is_sparse(const struct folder_scan *scan, struct segment segment)
 {
-	struct offset_range gap = { 0 };
+	if (segment.size)
+		read_part(scan, &segment, SEGMENT_HEADERS);
+	return segment.is_sparse;
+}
+
+/*
+ * Sets "gaps", and returns the range from the first to the last gap of any kind. A segment whose end is
+ * unknown proves nothing: retention may just have deleted it.
+ */
+static struct offset_range find_gaps(struct folder_scan *scan)
+{
+	struct offset_range all = { 0 };
+	bool is_compacted = scan->swap_start, is_cut = false;
 
 	for (size_t n = 0; n + 1 < scan->count; n++) {
-		struct segment *segment = &scan->segments[n];
-		int64_t end;
+		struct segment *s = &scan->segments[n];
+		struct offset_range gap;
 
-		if (scan->read && segment->size)
-			scan->read(scan->context, segment, false);
-		end = segment->size ? segment->tail.end_offset : segment->base;
-		if (end >= 0 && end < segment[1].base)
-			gap = (struct offset_range){ gap.end ? gap.start : end, segment[1].base };
+		if (s->size)
+			read_part(scan, s, SEGMENT_END);
+		gap = (struct offset_range){ s->size ? s->tail.end_offset : s->base, s[1].base };
+		is_cut |= s->is_corrupt && s->is_unsynced;
+		if (gap.start < 0 || range_is_empty(gap))
+			continue;
+		is_compacted = is_compacted || is_sparse(scan, *s) || is_sparse(scan, s[1]);
+		all = (struct offset_range){ all.end ? all.start : gap.start, gap.end };
+		if (!is_cut)
+			buffer_add(&scan->gaps, &gap, sizeof(gap));
 	}
-	return gap;
+	scan->failed |= scan->gaps.failed;
+	if (is_compacted)
+		scan->gaps.size = 0;
+	return all;
 }
 
 /* After copytruncate, Kafka writes on behind zeros, so the tail looks sound. A torn tail is no such loss. */
@@ -241,18 +259,16 @@ static bool has_broken_rotated_segment(const struct folder_scan *scan)
 
 		if (!s->has_rotated)
 			continue;
-		if (scan->read)
-			scan->read(scan->context, s, true);
+		read_part(scan, s, SEGMENT_WHOLE);
 		sound_end = s->sound.end_offset;
-		if (scan->read)
-			scan->read(scan->context, s, false);
+		read_part(scan, s, SEGMENT_END);
 		if (sound_end < 0 || sound_end < s->tail.end_offset)
 			return true;
 	}
 	return false;
 }
 
-struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap)
+struct folder_end folder_scan_tail(struct folder_scan *scan)
 {
 	struct folder_end end = FOLDER_END_UNKNOWN;
 
@@ -269,16 +285,14 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_ga
 	                    : scan->segments->base;
 	for (size_t n = 0; n < scan->count; n++)
 		end.bytes += scan->segments[n].size;
-	if (finds_gap || scan->has_rotated)
-		end.gap = find_gap_of_segments(scan);
+	end.gap = find_gaps(scan);
 	end_at_batch(&end, find_last_batch(scan, scan->count),
 	             scan->segments[scan->count - 1].base);
 	end.is_rotated = scan->last_orphan > end.offset || has_broken_rotated_segment(scan);
 	return end;
 }
 
-struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recovery_point,
-                                   struct folder_end tail)
+struct folder_end folder_scan_load(const struct folder_scan *scan, struct folder_end tail)
 {
 	struct folder_end end = tail;
 
@@ -287,13 +301,12 @@ struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recov
 
 		if (!segment->is_to_check)
 			continue;
-		if (scan->read)
-			scan->read(scan->context, segment, true);
+		read_part(scan, segment, SEGMENT_WHOLE);
 		take_producer_id(&end, segment->sound.producer_id);
 		if (!segment->is_corrupt)
 			continue;
-		if (!is_checked_by_kafka(scan, n, recovery_point) ||
-		    (n + 1 < scan->count && !is_unsynced(scan, n, recovery_point))) {
+		if (!is_checked_by_kafka(segment) ||
+		    (n + 1 < scan->count && !segment->is_unsynced)) {
 			end.has_hole |= segment->sound.end_offset < tail.offset;
 			continue;
 		}
@@ -312,11 +325,14 @@ void folder_scan_reset(struct folder_scan *scan)
 		                      .context = scan->context,
 		                      .segments = scan->segments,
 		                      .capacity = scan->capacity,
+		                      .gaps = scan->gaps,
 		                      .failed = scan->failed };
+	scan->gaps.size = 0;
 }
 
 void folder_scan_release(struct folder_scan *scan)
 {
 	free(scan->segments);
+	kmeta_buffer_release(&scan->gaps);
 	*scan = (struct folder_scan){ 0 };
 }

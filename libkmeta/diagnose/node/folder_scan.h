@@ -18,6 +18,18 @@ static inline bool range_is_empty(struct offset_range range)
 	return range.start >= range.end;
 }
 
+struct offset_ranges {
+	const struct offset_range *at; /* ascending, without overlap */
+	size_t count;
+};
+
+/* Takes the content of a buffer. */
+static inline struct offset_ranges ranges_in(struct kmeta_bytes bytes)
+{
+	return (struct offset_ranges){ (const void *)bytes.data,
+		                       bytes.size / sizeof(struct offset_range) };
+}
+
 /* Where a replica ends. Unknown numbers are -1. */
 struct folder_end {
 	int64_t offset;      /* after its last batch */
@@ -44,6 +56,7 @@ struct folder_ends {
 	struct folder_end tail;   /* by the headers of the last batches alone */
 	struct folder_end loaded; /* by the checksums too; like "tail" unless "is_checked" */
 	bool is_checked;
+	struct offset_ranges gaps; /* as in struct folder_scan */
 };
 
 enum folder_file {
@@ -61,8 +74,13 @@ enum folder_file {
 /* Says what Kafka takes a file of a partition for, and sets the offset in its name. */
 enum folder_file folder_file_of(const char *name, int64_t *offset);
 
-/* Scans a segment, all of it if "checks", else its tail. */
-typedef void segment_read(void *context, struct segment *segment, bool checks);
+enum segment_part {
+	SEGMENT_END,     /* the tail */
+	SEGMENT_HEADERS, /* of all batches, until the segment proves to be sparse */
+	SEGMENT_WHOLE    /* with the checksums */
+};
+
+typedef void segment_read(void *context, struct segment *segment, enum segment_part part);
 
 /* Begin with { 0 }. Without "read", the caller scans and checks each segment that it adds. */
 struct folder_scan {
@@ -75,6 +93,11 @@ struct folder_scan {
 	int64_t swap_start;       /* one more than the lowest offset of FOLDER_FILE_SWAP; 0: none */
 	int64_t last_orphan; /* one more than the highest of a rotated file without a segment; 0: none */
 	struct offset_range lost; /* as in struct folder_end */
+	/*
+	 * From folder_scan_tail(): each struct offset_range that is missing between two segments. None if
+	 * a segment beside one is sparse, since compaction may then have left them all.
+	 */
+	struct kmeta_buffer gaps;
 	bool has_remains, has_rotated, failed;
 };
 
@@ -93,15 +116,11 @@ void folder_scan_take_producers(struct folder_scan *scan, int64_t offset,
 /* Call it after the last file. Returns how many bytes to check: all that Kafka does, and the last segment. */
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point);
 
-/*
- * "finds_gap": it reads the tail of every segment, and not only of the last. It does so in any case
- * beside a rotated file, and then checks all of that file's segment.
- */
-struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap);
+/* Reads the tail of every segment, and checks all of one that has a rotated file. */
+struct folder_end folder_scan_tail(struct folder_scan *scan);
 
 /* Checks these bytes. "tail" is the result of folder_scan_tail(). */
-struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recovery_point,
-                                   struct folder_end tail);
+struct folder_end folder_scan_load(const struct folder_scan *scan, struct folder_end tail);
 
 /* Makes it ready for another folder, and keeps its memory. */
 void folder_scan_reset(struct folder_scan *scan);

@@ -48,8 +48,9 @@ enum folder_verdict {
 
 	/* From start_partitions.c. The first three are only for --before-start. */
 	FOLDER_UNFLUSHED,
-	FOLDER_TOPIC_UNKNOWN,
 	FOLDER_DELETED_LATER,
+	FOLDER_ONLY_WITH_GAP, /* "lack" has the offsets */
+	FOLDER_TOPIC_UNKNOWN,
 	FOLDER_DISK_GONE /* "other_id" is that log directory, or zeros */
 };
 
@@ -68,8 +69,9 @@ struct replica {
 	bool is_wanted;    /* its topic should exist */
 	bool is_used;      /* it should be its node's copy of the partition */
 	bool is_displaced; /* it has the name that such a copy needs, or is corrupt beside a sound one */
-	bool is_newer;   /* it has seen more than the state */
-	bool is_rotated; /* its segments lack records, which its rotated files may have */
+	bool was_compacted; /* something shows that the cleaner may have left its gaps */
+	bool is_newer;      /* it has seen more than the state */
+	bool is_rotated;    /* its segments lack records, which its rotated files may have */
 
 	enum folder_verdict verdict;
 	enum kmeta_code code;    /* of its finding; KMETA_SOUND: it needs none */
@@ -116,8 +118,9 @@ struct replicas {
 	struct pool names;
 	int64_t next_producer_id; /* of the state */
 
-	struct byte_set removed; /* ids of TOPIC_DELETED */
-	bool has_read_removals, has_all_history;
+	struct byte_set removed;   /* ids of TOPIC_DELETED */
+	struct byte_set compacted; /* names of topics that a log has ever made compacted */
+	bool has_read_past, has_all_history;
 };
 
 /* Counts on into the missing ones. */
@@ -211,6 +214,10 @@ KMETA_CHECKED bool replicas_name_topics(struct replicas *r, const struct kmeta_i
 
 /* Sets the verdict of each folder, and finds the missing ones. False: out of memory. */
 KMETA_CHECKED bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis);
+
+/* Returns the folder_lost_segments() of a replica that was judged. */
+struct offset_range replica_lost_segments(const struct replica *replica,
+                                          const struct kmeta_image *state);
 
 void replicas_sort_missing(struct replicas *r);
 

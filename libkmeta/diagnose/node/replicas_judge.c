@@ -1,15 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* replicas_judge.c: decides which topic has each name, and which of its folders are used. */
+#include "cluster/state/settings.h"
 #include "core/log/log_walk.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"
 #include "core/record/decode.h"
 #include "diagnose/node/replicas.h"
 
-/* ---- deletions that the logs show ---- */
+/* ---- the past that the logs show ---- */
+
+static void take_past_record(struct replicas *r, const struct kmeta_fields *fields)
+{
+	if (fields->schema->type == KMETA_REMOVE_TOPIC_RECORD)
+		byte_set_add(&r->removed, fields_bytes(fields, "topicId"));
+	else if (bytes_are(fields_bytes(fields, "name"), POLICY_SETTING) &&
+	         bytes_find(fields_bytes(fields, "value"), "compact"))
+		byte_set_add(&r->compacted, fields_bytes(fields, "resourceName"));
+}
 
 /* After a read error, the fate of a topic stays unknown. */
-static void read_removals(struct replicas *r, const struct disk *log, int64_t state_end)
+static void read_past_of(struct replicas *r, const struct disk *log, int64_t state_end)
 {
 	struct log_walk w = { .path = log->info.address };
 	struct kmeta_finding why;
@@ -19,8 +29,8 @@ static void read_removals(struct replicas *r, const struct disk *log, int64_t st
 		next = w.batch.base_offset == next || (!next && batch_is_start(&w.batch))
 		               ? offset_after(w.batch.last_offset)
 		               : -1;
-		while (log_walk_decoded(&w, TYPE_BIT(REMOVE_TOPIC)))
-			byte_set_add(&r->removed, fields_bytes(&w.fields, "topicId"));
+		while (log_walk_decoded(&w, TYPE_BIT(REMOVE_TOPIC) | TYPE_BIT(CONFIG)))
+			take_past_record(r, &w.fields);
 	}
 	r->has_all_history |= w.status == KMETA_END && next > 0 && next >= state_end;
 	r->removed.failed |=
@@ -165,16 +175,21 @@ static bool are_all_replicas_shown(const struct judging *j)
 	return true;
 }
 
+static void read_past(const struct judging *j)
+{
+	if (j->r->has_read_past || j->trust == STATE_EXACT)
+		return;
+	FOR_EACH_DISK (log, j->logs)
+		read_past_of(j->r, log, j->image->moment.end_offset);
+	take_older_topics(j->r, j->logs);
+	j->r->has_read_past = true;
+}
+
 static enum topic_fate find_fate(struct judging *j, const uint8_t *id)
 {
-	struct replicas *r = j->r;
+	const struct replicas *r = j->r;
 
-	if (!r->has_read_removals && j->trust != STATE_EXACT) {
-		for (size_t n = 0; n < j->logs.count; n++)
-			read_removals(r, j->logs.at[n], j->image->moment.end_offset);
-		take_older_topics(r, j->logs);
-		r->has_read_removals = true;
-	}
+	read_past(j);
 	if (byte_set_has(&r->removed, (struct kmeta_bytes){ id, IMAGE_ID }))
 		return TOPIC_DELETED;
 	return r->has_all_history ? TOPIC_LOST : TOPIC_UNKNOWN;
@@ -318,12 +333,40 @@ static void choose_for_partition(const struct judging *j, size_t first, size_t e
 	}
 }
 
+/* The cleaner's file, a sparse segment and a server.properties each concern one replica alone. */
+static bool shows_compaction(const struct judging *j, const struct replica *replica)
+{
+	const struct folder *folder = replica->folder;
+	const struct config *file = configs_of_node(replica->disk->configs, replica->disk->node.id);
+
+	return folder->is_cleaned || (!range_is_empty(folder->tail.gap) && !folder->gaps.count) ||
+	       (folder->gaps.count && topic_is_compacted(j->image, file, replica->topic));
+}
+
+/* A follower copies the gaps of its leader, also long after the topic's policy has changed. */
+static void find_compaction(const struct judging *j)
+{
+	struct replica *const first = j->r->at + j->first, *const end = j->r->at + j->end;
+	bool has_gaps = false, was_compacted = false;
+
+	for (const struct replica *at = first; at < end; at++) {
+		has_gaps |= at->folder->gaps.count > 0;
+		was_compacted = was_compacted || shows_compaction(j, at);
+	}
+	if (has_gaps && !was_compacted)
+		read_past(j);
+	was_compacted |= byte_set_has(&j->r->compacted, first->topic);
+	for (struct replica *at = first; at < end; at++)
+		at->was_compacted = was_compacted;
+}
+
 static void judge_topic(struct judging *j)
 {
 	const struct namesake *chosen;
 	size_t live = 0;
 
 	j->topic = image_topic_named(j->image, j->r->at[j->first].topic);
+	find_compaction(j);
 	list_namesakes(j);
 	chosen = choose_namesake(j);
 	for (struct namesake *n = j->namesakes; n < j->namesakes + j->count; n++) {
@@ -363,5 +406,6 @@ bool replicas_judge(struct replicas *r, const struct replica_basis *basis)
 		j.end = replicas_of_topic(r, j.first);
 		judge_topic(&j);
 	}
-	return replicas_give_verdicts(r, basis) && !r->removed.failed && !r->named.failed;
+	return replicas_give_verdicts(r, basis) && !r->removed.failed && !r->compacted.failed &&
+	       !r->named.failed;
 }

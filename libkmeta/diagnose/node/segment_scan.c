@@ -20,7 +20,7 @@ void segment_scan_begin(struct segment_scan *scan, struct segment *segment, int6
 		                       .next_offset = segment->base,
 		                       .tail_producer = -1 };
 	segment->tail = segment->sound = NO_LAST_BATCH;
-	segment->is_corrupt = false;
+	segment->is_corrupt = segment->is_sparse = false;
 }
 
 /* ---- one batch ---- */
@@ -60,6 +60,8 @@ static bool begin_scanned_batch(struct segment_scan *scan, const uint8_t *header
 	    batch->base_offset < scan->next_offset || batch->last_offset < batch->base_offset ||
 	    batch->last_offset - scan->segment->base > INT32_MAX)
 		return false;
+	scan->segment->is_sparse |= (batch->base_offset > scan->next_offset && !scan->garbage) ||
+	                            batch->count <= batch->last_offset - batch->base_offset;
 	scan->left = batch->size - CHECKED_FROM;
 	scan->garbage = 0;
 	scan->crc = 0;

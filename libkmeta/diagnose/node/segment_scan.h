@@ -27,11 +27,15 @@ struct segment {
 	bool has_index;
 	bool is_retired;  /* Kafka has begun to delete it */
 	bool has_rotated; /* a file with its name and an addition may have records */
+	bool is_unsynced; /* Kafka ends the log at its first corrupt batch */
 	bool is_to_check; /* folder_scan_load() needs all of it */
 	bool is_read;     /* a check has found all of it sound, so no scan can tell more */
 
 	/* From a scan. */
 	struct last_batch tail; /* of the tail, whatever comes before it */
+
+	/* From a scan of all batches: it lacks offsets before or inside one, as after compaction. */
+	bool is_sparse;
 
 	/* From a scan that checks. */
 	struct last_batch sound; /* of the batches before the first corrupt one */

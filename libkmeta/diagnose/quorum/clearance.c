@@ -76,8 +76,7 @@ bool clearance_is_possible(const struct quorum *q, const char *addresses, struct
 		REASON(why,
 		       "this node takes itself for the only voter, so it would not join that quorum");
 	else if (incomplete)
-		REASON(why,
-		       "%s has index files without their segments, which no leader sends again",
+		REASON(why, "%s lacks segments before its end, which no leader sends again",
 		       incomplete->name);
 	else if (stopped_node(q) < 0 ||
 	         (!clearance_cluster(q) &&

@@ -459,10 +459,13 @@ bool cure_lost_segments(struct plan *p, const struct quorum *q, const struct dis
 	if (!folder)
 		return false;
 	plan_add(p, DO_RESTORE_PARTITIONS, (disk ? disk : q->disks.at[0])->node.id,
-	         "restore the segments of which only an index is left, if you can. Otherwise, if "
+	         "restore the missing segments if you can. Otherwise, if "
 	         "another broker leads the partition and has those records, move this replica's "
 	         "directory out of the log directory, so that Kafka fetches all of it again. If no "
-	         "broker has them, they are lost; to accept that, delete the leftover index files");
+	         "broker has them, they are lost");
+	if (!range_is_empty(folder->tail.lost))
+		buffer_text(&plan_last(p)->text,
+		            "; to accept that, delete the leftover index files");
 	/* No finding names it then. */
 	if (!q->state)
 		buffer_format(&plan_last(p)->text, ". One such partition is %s",

@@ -106,7 +106,7 @@ static bool follow_cleaner(struct storage *t, struct kmeta_bytes topic, struct s
 {
 	struct recovery *s = t->s;
 
-	if (topic_is_compacted(s->state, topic))
+	if (topic_is_compacted(s->state, nullptr, topic))
 		return true;
 	if (!byte_set_has(&s->brought_back, topic)) {
 		if (signs.is_cleaned && s->is_old)
@@ -141,7 +141,8 @@ static enum tiers judge_tiers(const struct storage *t, struct kmeta_bytes topic,
 		               ? TIERS_MAYBE
 		               : TIERS_NO;
 	if (!t->refuses_tiers &&
-	    (signs.is_noted || (signs.lacks_start && !topic_is_compacted(s->state, topic))))
+	    (signs.is_noted ||
+	     (signs.lacks_start && !topic_is_compacted(s->state, nullptr, topic))))
 		return TIERS_YES;
 	return signs.is_noted || signs.differs || signs.may_lack ? TIERS_MAYBE : TIERS_NO;
 }

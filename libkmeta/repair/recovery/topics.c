@@ -79,7 +79,8 @@ bool recovery_weakens_own_topic(const struct kmeta_image *state, struct kmeta_by
 			    bytes_of(kind->settings[i][0]), bytes_of(kind->settings[i][1]),
 			    image_setting(state, RESOURCE_TOPIC, topic, kind->settings[i][0])))
 			return true;
-	return size_limit.data && !bytes_are(size_limit, "-1") && !topic_is_compacted(state, topic);
+	return size_limit.data && !bytes_are(size_limit, "-1") &&
+	       !topic_is_compacted(state, nullptr, topic);
 }
 
 /* More than the topic has replicas would refuse every write. False: out of memory. */

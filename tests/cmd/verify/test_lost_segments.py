@@ -13,7 +13,7 @@ from kit.segmented import write_broker
 from kit.trials import lots, told
 
 LOST = re.compile(r'some segments between offsets (\d+) and (\d+) are missing')
-NOT_CLEARED = 'orders-0 has index files without their segments'
+NOT_CLEARED = 'orders-0 lacks segments before its end'
 STEP = 'delete the leftover index files'
 
 
@@ -41,7 +41,10 @@ def test_a_directory_and_its_archives_name_the_same_loss():
         orphans = [offset for offset, fate in enumerate(fates) if fate == 'index']
         first = max(orphans[:1] + [start] + kept[:1] * is_tiered)
         end = min(offset for offset in kept if offset > orphans[-1]) if orphans else 0
-        expected = [(first, end - 1)] if first < end else []
+        lost = list(range(first, end))
+        if ('cleanup.policy', 'compact') not in configs:
+            lost += [offset for offset in range(max(start, kept[0]), len(fates)) if offset not in kept]
+        expected = [(min(lost), max(lost))] if lost else []
         seen.add((bool(expected), is_tiered))
         with told(number, [fates, start, configs]):
             write_broker(3, fates, start, lot.choice([(2, 3), (2,)]), configs)
@@ -141,7 +144,7 @@ def test_a_recovery_has_status_0_only_if_no_replica_keeps_a_gap():
             harmed = sum('index' in its_fates for its_fates in fates.values())
             seen.add(harmed)
             if done.returncode:
-                assert harmed and 'index files without their segments' in done.stdout
+                assert harmed and 'lacks segments of partitions' in done.stdout
                 continue
             assert harmed < len(fates)
             Path('fix.sh').write_text(done.stdout)
@@ -154,10 +157,10 @@ def test_a_recovery_has_status_0_only_if_no_replica_keeps_a_gap():
 def test_a_recovery_names_the_gap_of_each_broker_that_it_keeps():
     write_broker(2, ['log index', 'index'])
     write_broker(3, ['log index', 'index'])
-    assert set(re.findall(r'at risk: (\S+) has index files .* orders-0', recover(1).stdout)) == {'node-2', 'node-3'}
+    assert set(re.findall(r'at risk: (\S+) lacks segments .* orders-0', recover(1).stdout)) == {'node-2', 'node-3'}
     shutil.rmtree('new')
     write_broker(2, ['log index', 'log index'])
-    assert 'index files' not in recover(0, '--keep-brokers=2').stdout
+    assert 'lacks segments' not in recover(0, '--keep-brokers=2').stdout
 
 
 @pytest.mark.parametrize(('policy', 'other'), [('compact', ['', '', 'log index']), ('delete', ['log index', '', 'log index'])])
