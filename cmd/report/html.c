@@ -517,7 +517,7 @@ static void page_events(struct report *r)
 	if (r->lines.count > ROWS)
 		least = of[KMETA_ERROR] + of[KMETA_WARNING] <= ROWS ? KMETA_WARNING : KMETA_ERROR;
 	PUT(r,
-	    "<h2 id=\"story\">Story</h2>\n"
+	    "<h2 id=\"all\">Events</h2>\n"
 	    "<p class=\"tools\"><label>Filter <input id=\"q\" type=\"search\"></label> "
 	    "<label>Lowest severity <select id=\"s\"><option value=\"0\">notes</option><option value=\"1\">warnings"
 	    "</option><option value=\"2\">errors</option></select></label> "

@@ -84,9 +84,11 @@ static bool take_event(struct report *r, const struct kmeta_story_event *e)
 		report_json_event(r, e);
 		return report_drain(r);
 	}
+	if (report_is_text(r))
+		report_text_make_room(r);
 	if (e->cause != KMETA_CAUSE_NO_OP || r->verbose || r->only_text)
 		lines_add(&r->lines, e, story_event_facts(r->story), episodes_lead(r->episodes));
-	return !r->lines.failed;
+	return !r->lines.failed && (!r->has_begun_events || report_drain(r));
 }
 
 bool report_drain(struct report *r)

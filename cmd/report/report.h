@@ -95,7 +95,7 @@ struct report {
 	enum report_format format;
 	bool verbose, wants_summary;
 	bool has_summary, has_events; /* what the output has */
-	int64_t gap_seconds;
+	bool has_begun_events;        /* the start of a long list is printed already */
 	const char *time_text, *offset_text, *only_text, *ignore_text, *out;
 	char *topic; /* the values of --topic; may be NULL */
 	bool only[KMETA_CAUSE_COUNT];
@@ -129,6 +129,11 @@ struct report {
 static inline struct kmeta_buffer *say_out(struct report *r)
 {
 	return &r->common.out.buffer;
+}
+
+static inline bool report_is_text(const struct report *r)
+{
+	return r->format == REPORT_TEXT || r->format == REPORT_MARKDOWN;
 }
 
 static inline enum state_total report_total_of(enum kmeta_downtime_kind kind)
@@ -222,6 +227,8 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row,
 void report_json_event(struct report *r, const struct kmeta_story_event *event);
 void report_json_episodes(struct report *r);
 void report_json_summary(struct report *r);
+/* Prints the older half of the events if there is no room for another. */
+void report_text_make_room(struct report *r);
 /* Prints text or markdown. */
 enum kmeta_status report_text(struct report *r, struct kmeta_finding *why);
 

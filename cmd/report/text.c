@@ -1,42 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* text.c: prints the report as text or markdown. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "../common/output/cause.h"
 #include "core/base/quote.h"
-#include "report.h"
+#include "text_lines.h"
 
 /* Limits for markdown. */
 enum { MARKDOWN_LINES = 60, MARKDOWN_PROBLEMS = 5, MARKDOWN_LIST = 3 };
-
-static bool is_markdown(const struct report *r)
-{
-	return r->format == REPORT_MARKDOWN;
-}
-
-/* Prints text that may have names, escaped for markdown. */
-static void say_safely(struct report *r, struct kmeta_bytes text)
-{
-	(is_markdown(r) ? quote_markdown : quote_terminal)(say_out(r), text);
-}
-
-static void say_buffer(struct report *r, struct kmeta_buffer *text)
-{
-	if (!text->failed)
-		say_safely(r, kmeta_buffer_bytes(text));
-	say_out(r)->failed |= !buffer_close(text);
-}
-
-static void begin_part(struct report *r, const char *title)
-{
-	kmeta_buffer_format(say_out(r), is_markdown(r) ? "\n### %s\n\n" : "\n%s\n", title);
-}
-
-static void begin_item(struct report *r)
-{
-	kmeta_buffer_format(say_out(r), is_markdown(r) ? "- " : "  ");
-}
 
 /* ---- the head ---- */
 
@@ -129,108 +100,6 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	return status;
 }
 
-/* ---- the story ---- */
-
-static void say_mark(struct report *r, enum kmeta_severity severity)
-{
-	static const char *const marks[] = { "  ", "? ", "! " };
-	static const char *const colors[] = { "", "\x1b[33m", "\x1b[31m" };
-	const bool colored = r->common.flags & KMETA_SHOW_COLOR && severity != KMETA_NOTE;
-
-	if (!is_markdown(r))
-		kmeta_buffer_format(say_out(r), "%s%s%s", colored ? colors[severity] : "",
-		                    marks[severity], colored ? "\x1b[0m" : "");
-}
-
-static void say_event(struct report *r, const struct event_line *line)
-{
-	struct kmeta_buffer *out = say_out(r), text = { 0 };
-	const bool bold = is_markdown(r) && line->event.severity == KMETA_ERROR;
-
-	say_mark(r, line->event.severity);
-	if (is_markdown(r))
-		kmeta_buffer_format(out, "- %s", bold ? "**" : "");
-	kmeta_print_time(out, line->event.first_time, r->common.flags);
-	kmeta_buffer_format(out, is_markdown(r) ? " @%lld " : "  @%-9lld ",
-	                    (long long)line->event.first_offset);
-	line_put(&text, line, r->common.flags);
-	say_buffer(r, &text);
-	kmeta_buffer_format(out, "%s\n", bold ? "**" : "");
-}
-
-/*
- * Sorts lines, worst first: by severity, unclean elections, lost leaders, and then by cause and
- * time.
- */
-static int order_of_worse(const void *a, const void *b)
-{
-	const struct event_line *x = *(const struct event_line *const *)a,
-				*y = *(const struct event_line *const *)b;
-	const struct kmeta_story_event *e = &x->event, *f = &y->event;
-
-	if (e->severity != f->severity)
-		return e->severity > f->severity ? -1 : 1;
-	if (!e->effects.unclean != !f->effects.unclean)
-		return e->effects.unclean ? -1 : 1;
-	if (e->effects.lost != f->effects.lost)
-		return e->effects.lost > f->effects.lost ? -1 : 1;
-	if (e->cause != f->cause)
-		return e->cause < f->cause ? -1 : 1;
-	return (x > y) - (x < y);
-}
-
-/* Marks the least important lines if there are too many. False: out of memory. */
-static bool leave_out_mildest(struct event_lines *lines, size_t most)
-{
-	struct event_line **worst;
-
-	if (lines->count <= most)
-		return true;
-	worst = malloc(lines->count * sizeof(struct event_line *));
-	if (!worst)
-		return false;
-	for (size_t i = 0; i < lines->count; i++)
-		worst[i] = &lines->at[i];
-	qsort(worst, lines->count, sizeof(struct event_line *), order_of_worse);
-	for (size_t i = most; i < lines->count; i++)
-		worst[i]->is_left_out = true;
-	free(worst);
-	return true;
-}
-
-static void say_events_left_out(struct report *r, int64_t count)
-{
-	begin_item(r);
-	buffer_format(say_out(r),
-	              "... and %s of equal or lower severity; use -o json to list all\n",
-	              form_count(count, "more event").at);
-}
-
-/* Prints at most "most" lines, in the order of time. */
-static void say_story(struct report *r, size_t most)
-{
-	int64_t left_out = r->lines.dropped;
-
-	begin_part(r, "Story");
-	if (!leave_out_mildest(&r->lines, most))
-		say_out(r)->failed = true;
-	for (size_t i = 0; i < r->lines.count; i++) {
-		if (r->lines.at[i].is_left_out) {
-			left_out += r->lines.at[i].count;
-			continue;
-		}
-		say_event(r, &r->lines.at[i]);
-		if (!report_drain(r))
-			return;
-	}
-	if (!r->lines.count) {
-		begin_item(r);
-		kmeta_buffer_format(say_out(r), r->events ? "no events to show\n" : "no events\n");
-	}
-	if (left_out)
-		say_events_left_out(r, left_out);
-}
-
 /* ---- the summary ---- */
 
 static void say_episode(struct report *r, const struct episode *e, int offset_width)
@@ -267,7 +136,9 @@ static void say_events_of(struct report *r, const struct episode *e)
 	if (!e->lines.dropped)
 		return;
 	buffer_text(say_out(r), "    ");
-	say_events_left_out(r, e->lines.dropped);
+	begin_item(r);
+	buffer_format(say_out(r), "... and %s of equal or lower severity; -v alone lists all\n",
+	              form_count(e->lines.dropped, "more event").at);
 }
 
 static void say_routine(struct report *r, size_t first)
@@ -311,7 +182,7 @@ static void say_summary(struct report *r, size_t most)
 	say_routine(r, n);
 }
 
-/* ---- after the story ---- */
+/* ---- the tail ---- */
 
 static void say_settings(struct report *r)
 {
@@ -320,8 +191,7 @@ static void say_settings(struct report *r)
 	if (!r->has_bad || !count)
 		return;
 	begin_part(r, "Configs changed before the first error");
-	for (size_t i = is_markdown(r) && count > MARKDOWN_LIST ? count - MARKDOWN_LIST : 0;
-	     i < count; i++) {
+	for (size_t i = 0; i < count; i++) {
 		const struct setting *s =
 			&r->settings[(r->settings_count - count + i) % SETTINGS_KEPT];
 		struct kmeta_buffer text = { 0 };
@@ -493,29 +363,43 @@ static enum kmeta_status say_tail(struct report *r, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 
-	if (r->has_events) {
+	if (r->has_events)
 		say_settings(r);
+	if (r->has_events || is_markdown(r))
 		say_downtimes(r);
-	}
 	status = say_problems(r, why);
 	say_commands(r);
 	return status;
 }
 
-enum { STORY_FRAME = 4, LEAST_STORY = 5 };
-
-/* How many lines remain for the summary or the events. Markdown limits them, but always has some. */
-static size_t room_for_story(const struct report *r, size_t others)
+/* How many lines remain for the summary. Markdown limits them, but always has some. */
+static size_t room_for_summary(const struct report *r, size_t others)
 {
+	enum { FRAME = 5, LEAST = 5 };
+
 	if (!is_markdown(r) || r->verbose)
 		return SIZE_MAX;
-	return others + STORY_FRAME + LEAST_STORY < MARKDOWN_LINES
-	               ? MARKDOWN_LINES - STORY_FRAME - others
-	               : LEAST_STORY;
+	return others + FRAME + LEAST < MARKDOWN_LINES ? MARKDOWN_LINES - FRAME - others : LEAST;
 }
 
-/* Makes head and tail first, to know how many lines remain for the story. */
-enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
+/* The head needs the whole log, so it follows a list that was too long to keep. */
+static enum kmeta_status print_with_events(struct report *r, struct kmeta_finding *why)
+{
+	const bool is_head_late = r->has_begun_events;
+
+	if (is_head_late) {
+		say_events(r);
+		buffer_char(say_out(r), '\n');
+	}
+	if (say_frame(r, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!is_head_late)
+		say_events(r);
+	return say_tail(r, why);
+}
+
+/* Makes head and tail first, to know how many lines remain for the summary. */
+static enum kmeta_status print_with_summary(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = say_out(r), tail = { 0 };
 	const size_t begin = out->size;
@@ -526,14 +410,13 @@ enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
 	out->size = begin;
 	if (status == KMETA_OK)
 		status = say_frame(r, why);
-	if (r->has_summary)
-		say_summary(r,
-		            room_for_story(r, output_lines(out, begin) + output_lines(&tail, 0) +
-		                                      (r->has_events ? STORY_FRAME + LEAST_STORY + 1
-		                                                     : 1)));
-	if (r->has_events)
-		say_story(r, room_for_story(r, output_lines(out, begin) + output_lines(&tail, 0)));
+	say_summary(r, room_for_summary(r, output_lines(out, begin) + output_lines(&tail, 0)));
 	kmeta_buffer_add(out, tail.at, tail.size);
 	out->failed |= !buffer_close(&tail);
 	return status;
+}
+
+enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
+{
+	return r->has_events ? print_with_events(r, why) : print_with_summary(r, why);
 }

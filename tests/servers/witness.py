@@ -132,8 +132,7 @@ class Witness:
         self.follows('broker-changed', since, broker)
         # From 4.3 on, a broker that starts names its directories that take no replicas.
         if self.c.release >= '4.3':
-            self.follows('directories-changed', since, broker)
-            self.comes_to('events', since, 1, event='directories-changed', broker=broker)
+            self.comes_to('events', since, 1, most=9, event='broker-changed', broker=broker)
         return unclean
 
     def in_sync(self, brokers, since, before, again=0):

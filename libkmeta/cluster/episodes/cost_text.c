@@ -69,22 +69,34 @@ static void put_lasting_spans(struct cost_text *t, const struct spans *spans)
 		put_spans(t, " after ", spans, t->tail);
 }
 
-static void put_cost_count(struct kmeta_buffer *out, const struct draft *d, int64_t least,
-                           bool is_of_replicas)
+/* False: all of these may be of an earlier cause, so nothing was appended. */
+static bool put_cost_count(struct kmeta_buffer *out, const struct draft *d, const struct cost *cost,
+                           int64_t count, bool is_of_replicas)
 {
+	if (count <= cost->unproven)
+		return false;
 	buffer_text(out, "; ");
-	count_put(out, (struct count){ least, d->is_count_bound },
+	count_put(out,
+	          (struct count){ count - cost->unproven, d->is_count_bound || cost->unproven },
 	          is_of_replicas ? "replica" : "partition",
 	          is_of_replicas ? "replicas" : "partitions");
+	return true;
+}
+
+/* A record shows each loss of a leader, but a partition may be below its minimum for longer unseen. */
+static bool knows_durations(const struct draft *d, const struct cost *cost)
+{
+	return cost == &d->account.of[INTERVAL_LEADERLESS] || d->began_earlier ||
+	       !(d->is_count_bound || cost->unproven);
 }
 
 static void put_lasting_downtime(struct cost_text *t, const struct cost *cost, const char *state)
 {
-	if (!cost->open)
+	if (!put_cost_count(t->out, t->draft, cost, cost->open, false))
 		return;
-	put_cost_count(t->out, t->draft, cost->open, false);
 	buffer_format(t->out, " still %s", state);
-	put_lasting_spans(t, &cost->lasting);
+	if (knows_durations(t->draft, cost))
+		put_lasting_spans(t, &cost->lasting);
 }
 
 /* If there were more intervals than at once, some may be of the same partition. */
@@ -96,14 +108,13 @@ static void put_ended_downtime(struct cost_text *t, const struct cost *cost, con
 		cost->ended.count > 1 && cost->ended.count + cost->open > cost->peak;
 	const int64_t count = MIN(cost->ended.count, cost->peak);
 
-	if (!count)
-		return;
-	if (is_repeated && count > 1 && !d->is_count_bound)
+	if (is_repeated && count > 1 && !d->is_count_bound && !cost->unproven)
 		buffer_format(out, "; up to %s", form_count(count, "partition").at);
-	else
-		put_cost_count(out, d, count, false);
+	else if (!put_cost_count(out, d, cost, count, false))
+		return;
 	buffer_format(out, " %s", state);
-	put_spans(t, " for ", &cost->ended, 0);
+	if (knows_durations(d, cost))
+		put_spans(t, " for ", &cost->ended, 0);
 	buffer_text(out, is_repeated ? " at a time" : "");
 }
 
@@ -168,9 +179,10 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	    (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) || draft_has_lasting_lag(d) ||
 	     behind->peak <= below || (below && a->has_many_behind)))
 		return;
-	put_cost_count(out, d, behind->open ? behind->open : behind->peak, a->has_many_behind);
-	buffer_format(out, " %s%s", behind->open ? "still " : "",
-	              a->has_many_behind ? "out of sync" : "under-replicated");
+	if (put_cost_count(out, d, behind, behind->open ? behind->open : behind->peak,
+	                   a->has_many_behind))
+		buffer_format(out, " %s%s", behind->open ? "still " : "",
+		              a->has_many_behind ? "out of sync" : "under-replicated");
 }
 
 static void put_catching_up(struct cost_text *t)

@@ -33,7 +33,6 @@ struct draft *draft_new(struct episodes *s, const struct draft_kind *kind, struc
 	d->kind = kind;
 	d->episode.kind = kind->name;
 	d->episode.lines.most = s->most_lines;
-	d->episode.lines.gap = LINE_GAP;
 	draft_move(d, list);
 	return d;
 }
@@ -74,6 +73,15 @@ struct draft *draft_of_absent_replica(struct episodes *s, const struct turn *tur
 	return broker ? draft_of_account(broker->away.owner) : NULL;
 }
 
+/* Only the departure of a broker shows that an unknown ISR has shrunk, and only by that one. */
+static bool is_unproven_turn(const struct kmeta_story_event *e, const struct turn *turn)
+{
+	if (!turn->is_late || turn->kind == INTERVAL_AWAY || turn->kind == INTERVAL_FENCED)
+		return false;
+	return !e->effects.shrunk || turn->is_too_late ||
+	       (turn->kind == INTERVAL_BEHIND && turn->key.broker != e->broker);
+}
+
 static void book_beginning(struct episodes *s, struct draft *d, const struct turn *turn)
 {
 	struct draft *absence = draft_of_absent_replica(s, turn), *owner = absence ? absence : d;
@@ -86,6 +94,7 @@ static void book_beginning(struct episodes *s, struct draft *d, const struct tur
 		                    (struct time_doubt){ s->ledger.lead, !s->ledger.lead });
 	if (owner != d)
 		draft_reach(owner, s->event->last_offset, s->event->last_time);
+	owner->account.of[turn->kind].unproven += is_unproven_turn(s->event, turn);
 	ledger_begin(&s->ledger, &owner->account, turn);
 }
 

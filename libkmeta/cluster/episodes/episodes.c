@@ -311,17 +311,27 @@ struct time_doubt episodes_doubt(const struct episodes *s, enum kmeta_downtime_k
 	return s->outcome.figures[kind].is_bound ? doubt : (struct time_doubt){ 0 };
 }
 
+enum { SEVERITIES = KMETA_ERROR + 1, EPISODE_RANKS = 2 * SEVERITIES + 1 };
+
+/* A deleted topic has lost its records, so only an incident with an error outranks it. */
+static unsigned rank_of_episode(const struct episode *e)
+{
+	if (e->is_incident && e->severity == KMETA_ERROR)
+		return EPISODE_RANKS - 1;
+	if (e->events[KMETA_CAUSE_TOPIC_DELETED] || e->events[KMETA_CAUSE_TOPIC_MADE_AGAIN])
+		return EPISODE_RANKS - 2;
+	return (e->is_incident ? SEVERITIES : 0U) + e->severity;
+}
+
 size_t episodes_limit(struct episodes *s, size_t most)
 {
-	enum { SEVERITIES = KMETA_ERROR + 1 };
 	size_t count = 0;
 
-	for (unsigned rank = 2 * SEVERITIES; rank-- > 0;)
+	for (unsigned rank = EPISODE_RANKS; rank-- > 0;)
 		for (size_t i = 0; i < s->count; i++) {
 			struct episode *e = &s->shown[i]->episode;
 
-			if (!e->is_routine &&
-			    (e->is_incident ? SEVERITIES : 0U) + e->severity == rank)
+			if (!e->is_routine && rank_of_episode(e) == rank)
 				e->is_left_out = count++ >= most;
 		}
 	return count - MIN(count, most);

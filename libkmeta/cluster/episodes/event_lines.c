@@ -23,6 +23,8 @@ static void release_line(struct event_line *line)
 {
 	free(line->about);
 	free(line->detail);
+	for (size_t i = 0; i < LINE_OTHERS; i++)
+		free(line->others[i]);
 	kmeta_buffer_release(&line->acl.texts);
 }
 
@@ -32,7 +34,6 @@ void lines_release(struct event_lines *lines)
 		release_line(&lines->at[i]);
 	free(lines->at);
 	*lines = (struct event_lines){ .most = lines->most,
-		                       .gap = lines->gap,
 		                       .unfolded = lines->unfolded,
 		                       .failed = lines->failed };
 }
@@ -83,6 +84,7 @@ static void note_broker(struct event_line *line, const struct kmeta_story_event 
 
 	if (broker >= 0 && line->brokers_count < LINE_BROKERS && !bit_of_broker(line, broker))
 		line->brokers[line->brokers_count++] = broker;
+	line->has_unlisted |= !bit_of_broker(line, broker);
 	if (is_absence(event)) {
 		line->absent |= bit_of_broker(line, broker);
 		line->unregistered &= ~bit_of_broker(line, broker);
@@ -103,6 +105,22 @@ static void sum_effects(struct kmeta_effects *sum, const struct kmeta_effects *m
 		effects_add_leaders(sum, more->to[i].broker, more->to[i].leaders);
 }
 
+/* False: out of memory. */
+static bool fold_entity(struct event_line *line, const char *about)
+{
+	if (!strcmp(line->about, about))
+		return true;
+	line->is_of_several = true;
+	for (size_t i = 0; i < LINE_OTHERS && *about; i++) {
+		if (!line->others[i])
+			return (line->others[i] = strdup(about));
+		if (!strcmp(line->others[i], about))
+			return true;
+	}
+	line->has_unnamed = true;
+	return true;
+}
+
 /*
  * Adds the description of an event to a line. For several entities there is none, unless it is the
  * same for all brokers. False: out of memory.
@@ -118,7 +136,6 @@ static bool fold_detail(struct event_line *line, const struct kmeta_story_event 
 		return true;
 	size = strlen(line->detail);
 	is_long = size + strlen(event->detail) > DETAIL_SIZE;
-	line->is_of_several = line->is_of_several || strcmp(line->about, event->about) != 0;
 	if (line->is_of_several) {
 		if ((event->broker < 0 && event->cause != KMETA_CAUSE_ISR_SHRUNK) ||
 		    strcmp(line->detail, event->detail) != 0)
@@ -165,7 +182,7 @@ static bool may_fold(const struct event_lines *lines, const struct event_line *l
 	const bool is_alike = line->event.severity == event->severity;
 
 	return !lines->unfolded &&
-	       kmeta_time_span(line->event.last_time, event->first_time) <= lines->gap &&
+	       kmeta_time_span(line->event.last_time, event->first_time) <= LINE_GAP &&
 	       (event->cause != KMETA_CAUSE_BROKER_RESTARTED || is_alike) &&
 	       (event->cause != KMETA_CAUSE_CONTROLLER_ELECTED ||
 	        (is_alike && event->severity == KMETA_ERROR)) &&
@@ -236,7 +253,8 @@ void lines_add(struct event_lines *lines, const struct kmeta_story_event *event,
 		fold_into(line, event);
 		if (!acl_rule_join(&line->acl, &facts->acl)) {
 			line->acl.operations = 0;
-			lines->failed |= !fold_detail(line, event);
+			lines->failed |=
+				!fold_entity(line, event->about) || !fold_detail(line, event);
 		}
 		return;
 	}
@@ -266,6 +284,15 @@ void lines_note_hole(struct event_lines *lines)
 		line->precedes_hole = true;
 		line->absent = 0;
 	}
+	memset(lines->latest, 0, sizeof(lines->latest));
+}
+
+void lines_drop_first(struct event_lines *lines, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		release_line(&lines->at[i]);
+	lines->count -= count;
+	memmove(lines->at, lines->at + count, lines->count * sizeof(*lines->at));
 	memset(lines->latest, 0, sizeof(lines->latest));
 }
 

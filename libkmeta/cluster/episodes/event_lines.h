@@ -6,7 +6,7 @@
 #include "cluster/events/events.h"
 #include "core/print/forms.h"
 
-enum { LINE_BROKERS = 32, LINE_GAP = 5000 /* the usual one, in milliseconds */ };
+enum { LINE_BROKERS = 32, LINE_OTHERS = 2, LINE_GAP = 5000 /* milliseconds */ };
 
 struct event_line {
 	struct kmeta_story_event event;                 /* the first event, with the sums of all */
@@ -20,16 +20,17 @@ struct event_line {
 	uint32_t absent,
 		unregistered; /* a bit for each of "brokers"; both are of its last absence */
 	char *about, *detail;
-	struct acl_rule acl; /* of all its events, if it has operations */
-	bool is_of_several;  /* it is about several entities */
-	bool precedes_hole;  /* which may hide the end of its absences */
-	bool is_left_out;    /* there is no room to print it */
+	char *others[LINE_OTHERS]; /* the next entities after "about"; NULL: no more */
+	struct acl_rule acl;       /* of all its events, if it has operations */
+	bool is_of_several;        /* it is about several entities */
+	bool precedes_hole;        /* which may hide the end of its absences */
+	bool has_unnamed;          /* some event is about an entity that has no place above */
+	bool has_unlisted;         /* some event is not about one of "brokers" */
 };
 
-/* Set the first three members, and zero the rest. */
+/* Set the first two members, and zero the rest. */
 struct event_lines {
 	size_t most; /* beyond that, the least severe lines are dropped */
-	int64_t gap; /* milliseconds */
 	bool unfolded;
 
 	struct event_line *at;
@@ -60,6 +61,9 @@ void lines_pass_over(struct event_lines *lines, const struct kmeta_story_event *
 
 /* Call this when the story resumes after a hole. */
 void lines_note_hole(struct event_lines *lines);
+
+/* Frees the first lines, which the caller has printed. */
+void lines_drop_first(struct event_lines *lines, size_t count);
 
 /* Appends all lines of "from", which is then empty. */
 void lines_move(struct event_lines *to, struct event_lines *from);

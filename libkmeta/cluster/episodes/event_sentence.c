@@ -103,8 +103,15 @@ static void word_brokers(struct kmeta_buffer *out, const struct event_line *line
 	                    line->brokers_count > 1 ? "s" : "");
 	for (size_t i = 0; i < line->brokers_count; i++)
 		kmeta_buffer_format(out, "%s%d", i ? ", " : "", line->brokers[i]);
-	if (line->brokers_count == LINE_BROKERS && line->count > LINE_BROKERS)
-		kmeta_buffer_format(out, ", ...");
+	buffer_text(out, line->has_unlisted ? ", ..." : "");
+}
+
+static void word_entities(struct kmeta_buffer *out, const struct event_line *line)
+{
+	buffer_format(out, "  %s", line->about);
+	for (size_t i = 0; i < LINE_OTHERS && line->others[i]; i++)
+		buffer_format(out, ", %s", line->others[i]);
+	buffer_text(out, line->has_unnamed ? ", ..." : "");
 }
 
 static void word_return(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
@@ -161,14 +168,12 @@ static void word_worst(struct kmeta_buffer *out, const struct event_line *line)
 }
 
 /* Appends the number of events in a line, and their duration unless it is short. */
-static void word_count(struct kmeta_buffer *out, const struct event_line *line, bool is_of_topic,
-                       unsigned flags)
+static void word_count(struct kmeta_buffer *out, const struct event_line *line, unsigned flags)
 {
 	enum { LONG = 10000 };
 	const int64_t time = kmeta_time_span(line->event.first_time, line->event.last_time);
 
-	kmeta_buffer_format(out, "%s (%lld events", is_of_topic ? " ..." : "",
-	                    (long long)line->count);
+	kmeta_buffer_format(out, " (%lld events", (long long)line->count);
 	if (time >= LONG)
 		buffer_format(out, " in %s", duration_text(time, flags).at);
 	kmeta_buffer_format(out, ")");
@@ -229,12 +234,11 @@ void line_put(struct kmeta_buffer *out, const struct event_line *line, unsigned 
 
 	word_cause(out, e->cause, flags);
 	if (line->about[0] && !is_of_broker)
-		kmeta_buffer_format(out, "  %s", line->about);
+		word_entities(out, line);
 	if (line->brokers_count && (is_of_broker || is_of_isr))
 		word_brokers(out, line);
 	if (line->count > 1)
-		/* If there is a description, it is the same for all events. */
-		word_count(out, line, is_of_topic && !is_of_broker && !line->detail[0], flags);
+		word_count(out, line, flags);
 	if (line->detail[0])
 		kmeta_buffer_format(out, "  %s", line->detail);
 	if (line->acl.operations) {

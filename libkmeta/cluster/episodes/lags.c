@@ -20,7 +20,14 @@ static void put_lag(struct kmeta_buffer *out, const struct draft *d)
 {
 	const struct lag_draft *l = (const struct lag_draft *)d;
 
-	phrase_culprits(out, ", and ", &d->nodes);
+	/* An ISR whose previous value is unknown may have grown, unless only its leader is left. */
+	if (d->is_count_bound && !d->tallies[TALLY_DROPS] &&
+	    !roster_count(&d->nodes, ROLE_LEADER, 0))
+		phrase_nodes(out, "", &d->nodes,
+		             (struct nodes_phrase){ ROLE_FOLLOWER, .one = " was out of sync",
+		                                    .many = " were out of sync" });
+	else
+		phrase_culprits(out, ", and ", &d->nodes);
 	if (!out->size)
 		buffer_text(out, d->tallies[TALLY_DROPS] || !d->is_count_bound
 		                         ? "replicas fell out of sync"

@@ -53,6 +53,7 @@ void account_merge(struct account *into, struct account *from)
 		struct cost *cost = &into->of[kind];
 
 		cost->open += from->of[kind].open;
+		cost->unproven += from->of[kind].unproven;
 		cost->peak = MAX(cost->open, MAX(cost->peak, from->of[kind].peak));
 		if (from->beside == into)
 			cost->peak = MAX(cost->peak, from->of[kind].joint_peak);

@@ -14,6 +14,7 @@ struct spans {
 /* The intervals of one kind and owner. */
 struct cost {
 	int64_t open, peak;
+	int64_t unproven;            /* of those that began, so many may be of an earlier cause */
 	int64_t joint_peak;          /* together with the account "beside" */
 	struct spans ended, lasting; /* ledger_close() measures the open ones as "lasting" */
 };

@@ -139,21 +139,21 @@ static bool is_directory_lost(const struct event_record *r)
 	       (was_unknown(r, "logDirs") || directories(r->fields) < directories(r->known));
 }
 
-/* True if the record repeats the cordoned directories. A broker sends them at each start. */
-static bool tells_cordoned_anew(const struct event_record *r)
+bool event_repeats_cordoned(const struct event_record *r)
 {
 	const struct kmeta_field *was = r->known ? kmeta_fields_find(r->known, "cordonedLogDirs")
 	                                         : NULL,
 				 *is = kmeta_fields_find(r->fields, "cordonedLogDirs");
 
-	return is && !(is->flags & KMETA_VALUE_NULL) &&
+	return is && !(is->flags & KMETA_VALUE_NULL) && !is_fencing(r) &&
+	       !was_unknown(r, "cordonedLogDirs") &&
 	       is->value.bytes.size == (was ? was->value.bytes.size : 0) &&
 	       (!is->value.bytes.size || is_same_field(r, "cordonedLogDirs"));
 }
 
 static bool has_directories(const struct event_record *r)
 {
-	return directories(r->fields) || tells_cordoned_anew(r);
+	return directories(r->fields);
 }
 
 static bool is_of_known_topic(const struct event_record *r)
@@ -574,6 +574,8 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 			buffer_text(out, "fenced again during startup");
 		else if (is_fenced_unseen(r))
 			buffer_text(out, "fenced; whether it was in service is unknown");
+		else if (event_repeats_cordoned(r))
+			buffer_text(out, "no change; each start repeats the cordoned directories");
 		else
 			put_event_fields(out, r->fields, cordoned, r->flags);
 		break;

@@ -74,6 +74,9 @@ struct kmeta_bytes event_topic_name(const struct event_record *r);
  */
 bool event_is_crash(const struct event_record *r, const struct kmeta_effects *effects);
 
+/* True if a record only repeats the cordoned directories. A broker sends them at each start. */
+bool event_repeats_cordoned(const struct event_record *r);
+
 /* Returns OTHER_ bits for a registration. Sets "failed" if memory runs out. */
 unsigned event_registration_changes(const struct event_record *r, bool *failed);
 

@@ -45,8 +45,9 @@ struct turn {
 	int64_t time;
 	int32_t leader; /* of the partition */
 	uint8_t kind, way;
-	uint8_t outcome; /* the enum kmeta_cause that ends a move, or an enum gap_kind */
-	bool is_late;    /* the previous value is unknown, so it may have begun earlier */
+	uint8_t outcome;  /* the enum kmeta_cause that ends a move, or an enum gap_kind */
+	bool is_late;     /* the previous value is unknown, so it may have begun earlier */
+	bool is_too_late; /* the loss of one replica does not explain that it is below its minimum */
 	bool is_first,
 		is_last; /* the record before a gap, or that after it, is outside the range */
 };

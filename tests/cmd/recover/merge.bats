@@ -244,7 +244,7 @@ remove_meanwhile() {
 	rm b/meta.properties
 	spoil b 0 0 epoch
 	gives 0 report b a
-	[ "$(grep -c '^Story' <<<"$output")" = 1 ]
+	[ "$(grep -c '^Summary' <<<"$output")" = 1 ]
 	gives 0 report b "$TESTDATA/real/kraft-3.0/node-1"
 	said "logs from 2 clusters"
 }

@@ -18,7 +18,7 @@ events() {
 	report_of --help
 	[ "$status" -eq 0 ]
 	silent
-	for option in time offset only ignore topic broker gap verbose out output dialect quiet utc; do
+	for option in time offset only ignore topic broker verbose out output dialect quiet utc; do
 		grep -qE -- "--$option( |=)" <<<"$output" || { echo "$option" && false; }
 	done
 }
@@ -39,7 +39,7 @@ events() {
 	said "--only requires an event"
 	report_of --time=14:15-14:16 "$log"
 	said "'14:15-14:16' is not a range: use 14:15..14:16"
-	[ "$("$KMETA_BIN/kmeta-report" --offset=990 "$log" | grep -v "kmeta history")" = "$("$KMETA_BIN/kmeta-report" --offset=990..990 "$log" | grep -v "kmeta history")" ]
+	[ "$("$KMETA_BIN/kmeta-report" --offset=990 "$log" | grep -v -e --offset)" = "$("$KMETA_BIN/kmeta-report" --offset=990..990 "$log" | grep -v -e --offset)" ]
 	report_of --out="$BATS_TEST_TMPDIR/none" nowhere
 	[ "$status" -eq 2 ]
 	[ ! -e "$BATS_TEST_TMPDIR/none" ]
@@ -127,7 +127,7 @@ events() {
 
 @test "text: verdict, numbers, events, downtime, problems, commands" {
 	log=$(nearby "$log")
-	report_of --utc "$log"
+	report_of -v --utc "$log"
 	[ "$status" -eq 0 ]
 	silent
 	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, 1 broker restarted, brokers shut down 3 times;"* ]]
@@ -141,74 +141,74 @@ events() {
 }
 
 @test "the verdict covers all events, also those that are not printed" {
-	report_of "$log"
+	report_of -v "$log"
 	verdict=${lines[0]}
 	for filter in --only=topic-deleted --topic=payments --broker=11 --ignore=broker-shutting-down; do
-		report_of "$filter" "$log"
+		report_of -v "$filter" "$log"
 		[ "${lines[0]#Cluster-wide: }" = "$verdict" ]
 	done
-	report_of --offset=1132..1140 "$log"
+	report_of -v --offset=1132..1140 "$log"
 	[[ "${lines[0]}" == "No broker was fenced, "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
 }
 
 @test "sentences have no repetitions and no ambiguous words" {
 	incident=$TESTDATA/incidents/kraft-4.3
-	report_of "$incident"
+	report_of -v "$incident"
 	# A partition without a leader also has too few replicas in sync, which is not repeated.
 	[[ $output == *$'Below min.insync.replicas\n  same partitions and durations as above\n'* ]]
 	[[ $output == *"  5 partitions, 0 still affected at the end; at least 56 s total across all partitions"* ]]
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after at least 14 s$' <<<"$output"
-	report_of "$TESTDATA/real/kraft-3.0/node-1"
+	report_of -v "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
-	grep -qE 'brokers 11, 12 \(2 events\): 86 partition changes \(same leader and ISR\)$' <<<"$output"
-	report_of "$TESTDATA/real/kraft-2.8-early-access/node-1"
+	grep -qE 'broker 12: 84 partitions changed \(same leader and ISR\)$' <<<"$output"
+	report_of -v "$TESTDATA/real/kraft-2.8-early-access/node-1"
 	grep -qE '^  bulk-0/0  [0-9]+ ms, until the end$' <<<"$output"
 	run ! grep -qE '[^0-9]0\.0 s' <<<"$output"
 }
 
 @test "a line for several events has all of their effects" {
-	report_of "$log"
-	grep -qE ' setting  configs/topic/payments .*\(2 events\)  min.insync.replicas=1, min.insync.replicas=\(removed\)$' <<<"$output"
-	report_of "$TESTDATA/cases/voters-over-time/in"
+	report_of -o html "$log"
+	grep -qE '>config  configs/topic/payments \(2 events\)  min.insync.replicas=1, min.insync.replicas=\(removed\)<' <<<"$output"
+	report_of -v "$TESTDATA/cases/voters-over-time/in"
 	[ "$(grep -oE 'voters-changed .*' <<<"$output" | tr -s ' ' | tr '\n' ';')" = \
 		'voters-changed voters=[1,2,3];voters-changed voter 3 left; voters=[1,2];voters-changed voter 3 joined; voters=[1,2,3];' ]
 	# The event has an end.
 	python3 "$scripts/hostile_log.py" 00000000000000000000.log a=1 a=2 a=3 a=4 a=5 "a=$(printf '%0150d' 6)" a=7 a=8
-	KMETA_HARMLESS_SETTINGS=a report_of 00000000000000000000.log
-	grep -qE '\(8 events\)  a=1, a=2, a=3, a=4, a=5, \.\.\.$' <<<"$output"
+	KMETA_HARMLESS_SETTINGS=a report_of -o html 00000000000000000000.log
+	grep -qE '\(8 events\)  a=1, a=2, a=3, a=4, a=5, \.\.\.<' <<<"$output"
 }
 
 @test "the first line names what is still wrong at the end" {
-	report_of --offset=..577 "$log"
+	report_of -v --offset=..577 "$log"
 	[[ "${lines[0]}" == *"; at the end "*"broker 12 is down, "*"$("$KMETA_BIN/kmeta" partitions --under-replicated -o json "$log@578" | jq '.rows | length') partitions are under-replicated"* ]]
-	report_of --offset=..300 "$log"
+	report_of -v --offset=..300 "$log"
 	[[ "${lines[0]}" == *"; at the end every partition has a leader." ]]
 }
 
 @test "a fenced leader is not reported as a recovery" {
-	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
+	report_of -v "$TESTDATA/cases/who-can-be-elected/node-1"
 	[[ "${lines[0]}" == "No broker was fenced, "*"; at the end 1 partition has an offline leader; "*" down"* ]]
 	[[ $output == *"partitions without a leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
 	# Without events, the verdict still mentions problems.
-	report_of -q --offset=1174.. "$log"
+	report_of -v -q --offset=1174.. "$log"
 	[[ "${lines[0]}" == "There is no event to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
-	report_of "$TESTDATA/cases/replicas-on-brokers-that-are-gone/in"
+	report_of -v "$TESTDATA/cases/replicas-on-brokers-that-are-gone/in"
 	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have an offline leader"* ]]
 }
 
 @test "range, numbers and downtimes cover all records read, also events that are not printed" {
-	report_of "$log"
+	report_of -v "$log"
 	range=$(grep '^offsets 0 to ' <<<"$output")
 	down=$(grep -E '^  [0-9]+ partitions, .* total across all partitions$' <<<"$output")
 	for filter in --ignore=no-op,directories-assigned --only=topic-deleted --broker=11 --topic=no-such-topic; do
-		report_of -q "$filter" "$log"
+		report_of -q -v "$filter" "$log"
 		[ "$(grep '^offsets 0 to ' <<<"$output")" = "$range" ]
 		[ "$(grep -E '^  [0-9]+ partitions, .* total across all partitions$' <<<"$output")" = "$down" ]
 		grep -qE '^1174 records in 153 events; the filters match [0-9]+ records? in [0-9]+ events?$' <<<"$output"
 	done
-	[[ $output == *$'Story\n  no events to show\n'* ]]
+	[[ $output == *$'Events\n  no events to show\n'* ]]
 	all=$("$KMETA_BIN/kmeta-report" -o json "$log" | jq -c 'select(.summary) | .summary | [.firstOffset, .lastOffset, .firstTimestamp, .lastTimestamp]')
 	report_of -o json --only=topic-deleted "$log"
 	[ "$(jq -c 'select(.summary) | .summary | [.firstOffset, .lastOffset, .firstTimestamp, .lastTimestamp]' <<<"$output")" = "$all" ]
@@ -253,9 +253,9 @@ acts() {
 }
 
 @test "a broker that is fenced again during its start was neither stopped nor fenced" {
-	report_of "$TESTDATA/incidents/slow-start"/*.log
-	[[ $output == *"broker-changed  brokers 13, 11 (2 events)  fenced again during startup"* ]]
-	[[ $output == *"broker-unfenced  brokers 13, 11 (2 events)"* ]]
+	report_of -v "$TESTDATA/incidents/slow-start"/*.log
+	[[ $output == *"broker-changed  broker 13  fenced again during startup"* ]]
+	[[ $output == *"broker-unfenced  broker 13"*"broker-unfenced  broker 11"* ]]
 	[[ $output == *"unclean-election  topics/"*": 1 leader moved (13: 1), 1 unclean election"* ]]
 	run -1 grep -E "broker-(fenced|stopped)" <<<"$output"
 }
@@ -273,10 +273,10 @@ acts() {
 }
 
 @test "a broker without leaders can be away too, and return in another rack" {
-	report_of "$TESTDATA/incidents/moved-broker"/*.log
+	report_of -v "$TESTDATA/incidents/moved-broker"/*.log
 	[[ "${lines[0]}" == "1 broker restarted; at the end there are no known leaderless partitions." ]]
 	# A fenced broker was in no ISR.
-	[[ $output == *"@843       isr-grown  broker 14 (6 events): 16 ISRs grown"* ]]
+	[[ $output == *"@843       isr-grown  topics/"*"/3  broker 14: 1 ISR grown"* ]]
 	[[ $output == *"@895       broker-stopped  broker 14: 16 ISRs shrunk; back after 47 s"* ]]
 	[[ $output == *"@925       broker-silent  broker 14"* ]]
 	# The rack was r2, and is r3.
@@ -315,9 +315,9 @@ acts() {
 	said "no event found in the log"
 }
 
-@test "markdown says that there are more events, and leaves out notes" {
+@test "markdown says that there are more lines, and leaves out notes" {
 	report_of -o markdown "$log"
-	grep -qE '^- \.\.\. and [0-9]+ more events of equal or lower severity; use -o json to list all$' <<<"$output"
+	grep -qE '^- \.\.\. and [0-9]+ more; use -o text to list all$' <<<"$output"
 	report_of -o markdown --offset=..20 "$log"
 	grep -qxF -- '- none at warning level or above' <<<"$output"
 }
@@ -366,9 +366,8 @@ acts() {
 	[ "$status" -eq 1 ]
 }
 
-@test "--gap combines events, --verbose does not" {
-	[ "$("$KMETA_BIN/kmeta-report" --only=acl-added "$log" | grep -c 'acl-added')" = 1 ]
-	[ "$("$KMETA_BIN/kmeta-report" --gap=0 --only=broker-stopped "$log" | grep -c 'broker-stopped')" -gt 2 ]
+@test "a pipe gets the summary, and --verbose each event" {
+	same_text "$("$KMETA_BIN/kmeta-report" --summary "$log")" "$("$KMETA_BIN/kmeta-report" "$log")"
 	[ "$("$KMETA_BIN/kmeta-report" --verbose --only=acl-added "$log" | grep -c ' acl-added ')" = 6 ]
 }
 
@@ -379,17 +378,17 @@ acts() {
 	[[ $output == *"@562  rolling restart of brokers 11, 12, 13 and 14; down for up to 14s"* ]]
 	# The report knows that a broker is back even if that event is after the range.
 	for filter in --only=broker-shutting-down --broker=13 --ignore=broker-unfenced; do
-		report_of "$filter" "$incident"
+		report_of -v "$filter" "$incident"
 		[[ $output == *"back after 1"[0-9]" s"* && $output != *"still down at"* ]] || { echo "$filter" && false; }
 	done
-	[ "$("$KMETA_BIN/kmeta-report" -q --offset=562..874 "$incident" | grep -c ' broker-shutting-down ')" = 4 ]
+	[ "$("$KMETA_BIN/kmeta-report" -q -v --offset=562..874 "$incident" | grep -c ' broker-shutting-down ')" = 4 ]
 }
 
 @test "the report makes no claims about the time after its range" {
 	incident=$TESTDATA/incidents/kraft-4.3-long
-	report_of --offset=293..320 "$incident"
+	report_of -v --offset=293..320 "$incident"
 	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; still down at the end"* ]]
-	report_of --offset=293..370 "$incident"
+	report_of -v --offset=293..370 "$incident"
 	[[ $output == *"broker-shutting-down  broker 13:"*"14 ISRs shrunk; back after 25 s"* ]]
 }
 
@@ -409,16 +408,15 @@ acts() {
 	[ "${lines[0]}" = '## What happened' ]
 }
 
-@test "markdown fills its lines with the worst events, in the order of time" {
+@test "markdown fills its lines with the worst of the summary, in the order of time" {
 	"$KMETA_BIN/kmeta-report" --utc -o markdown "$log" >ticket
 	[ "$(wc -l <ticket)" = 60 ]
-	sed -n '/^### Story/,$p' ticket >story
-	grep -oE '^- (\*\*)?2[^ ]* @[0-9]+ [a-z-]+' story | grep -oE '[0-9]+ [a-z-]+$' >told
-	sort -n told | cmp - told
-	# All errors are listed, the summary has every incident, and the events left out are no worse.
-	[ "$(grep -c '^- \*\*2' story)" = "$("$KMETA_BIN/kmeta-report" "$log" | grep -c '^! ')" ]
+	grep -oE '^- (\*\*)?2[^ ]* @[0-9]+' ticket | grep -oE '[0-9]+$' >told
+	sort -nu told | cmp - told
+	[ "$(grep -c '^- \*\*2' ticket)" = "$("$KMETA_BIN/kmeta-report" "$log" | grep -c '^! ')" ]
+	[ "$(grep -c deleted ticket)" = "$("$KMETA_BIN/kmeta-report" "$log" | grep -c deleted)" ]
 	grep -qF "3 controller elections" ticket
-	run ! grep -qE 'topic-made|no-op' told
+	grep -qx '### Without leader' ticket
 	# Each cluster has its own lines.
 	"$KMETA_BIN/kmeta-report" -q -o markdown "$log" "$TESTDATA/incidents/kraft-4.3-long" >tickets
 	[ "$(sed -n '2,$ { /^## /,$p }' tickets | wc -l)" = 60 ]
@@ -510,7 +508,7 @@ acts() {
 	[ "$(tail -n 1 <<<"$output" | jq -c '.summary | [.records, .firstOffset, .lastOffset]')" = '[310,0,309]' ]
 	report_of --offset=5.. - <"$log/00000000000000000000.log"
 	[ "$status" -eq 0 ]
-	report_of "$log/00000000000000001148.log"
+	report_of -v "$log/00000000000000001148.log"
 	[ "$status" -eq 0 ]
 	[[ $output == *'the state before offset 1148 is unknown'* ]]
 	[[ $output == *'broker-shutting-down  broker 11: 6 partitions lost their leader'* ]]
@@ -634,7 +632,7 @@ acts() {
 
 @test "downtimes from before a range count from its beginning" {
 	log=$TESTDATA/real/kraft-3.0/node-1
-	report_of --offset=155..157 "$log"
+	report_of -v --offset=155..157 "$log"
 	[[ $output == *"placed/0  0 ms, until the end"* ]]
 }
 
@@ -642,9 +640,9 @@ acts() {
 	long_test
 	cd "$BATS_TEST_TMPDIR"
 	"$KMETA_BIN/tests/churn" 36 .
-	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Story$/,/^More details$/p' >several
+	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Events$/,/^More details$/p' >several
 	# A pipe is read by one thread.
-	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed -n '/^Story$/,/^More details$/p' >one
+	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed -n '/^Events$/,/^More details$/p' >one
 	[ "$(wc -l <one)" -gt 1000 ]
 	diff one several
 }
@@ -721,8 +719,8 @@ acts() {
 		grants = [made.acl(bytes([n]) * 16, 2, 'orders', 3, 'User:bob', '*', n, 3) for n in (3, 4)]
 		sys.stdout.buffer.write(batches.batch(grants + [b'\1\23\0' + bytes([n]) * 16 + b'\0' for n in (3, 4)]))
 	END
-	run "$KMETA_BIN/kmeta-report" acls.log
-	[[ $output == *'acl-removed (2 events)  User:bob allow read, write on topic orders'* ]]
+	run "$KMETA_BIN/kmeta-report" -o html acls.log
+	[[ $output == *'ACL removed (2 events)  User:bob allow read, write on topic orders'* ]]
 }
 
 @test "--html is -o html" {

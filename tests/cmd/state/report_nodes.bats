@@ -44,7 +44,7 @@ summary() {
 	report_of --utc "$quorum"/node-{1,2,3,11,12}
 	[ "$status" -eq 0 ]
 	silent
-	[ "$(grep -c '^Story' <<<"$output")" = 1 ]
+	[ "$(grep -c '^Summary' <<<"$output")" = 1 ]
 	grep -qxF 'cluster a1B2c3D4e5F6g7H8i9J0kQ: controllers 1, 2, 3; brokers 11, 12' <<<"$output"
 	grep -qxF "  node 12   $quorum/node-12  offsets 0 to 1131; 42 records behind" <<<"$output"
 	same_events "$quorum"/node-{12,2,3,11,1} -- "$log"
@@ -109,7 +109,7 @@ summary() {
 	report_of "$quorum/node-1" "$other" "$quorum/node-2"
 	[ "$status" -eq 0 ]
 	said "found logs from 2 clusters; reporting each separately"
-	[ "$(grep -c '^Story' <<<"$output")" = 2 ]
+	[ "$(grep -c '^Summary' <<<"$output")" = 2 ]
 	[ "$("$KMETA_BIN/kmeta-report" -q -o json "$quorum/node-1" "$other" "$quorum/node-2" |
 		jq -c 'select(.summary) | .summary | [.address, (.nodes | length)]' | tr '\n' ' ')" = \
 		"[\"$quorum/node-1\",2] [\"$other\",1] " ]
@@ -122,7 +122,7 @@ summary() {
 	report_of "$quorum/node-1" nowhere
 	[ "$status" -eq 2 ]
 	[ "$stderr" = "kmeta-report: nowhere: cannot open: No such file or directory" ]
-	[ "$(grep -c '^Story' <<<"$output")" = 1 ]
+	[ "$(grep -c '^Summary' <<<"$output")" = 1 ]
 }
 
 @test "html and markdown name the nodes" {

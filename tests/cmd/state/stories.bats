@@ -78,16 +78,16 @@ events() {
 }
 
 @test "a crash has its own line among restarts" {
-	run -0 "$KMETA_BIN/kmeta-report" --gap=600 --offset=343..390 --only=broker-restarted "$TESTDATA/cases/crash-and-restart"
+	run -0 "$KMETA_BIN/kmeta-report" --summary -v --offset=343..390 --only=broker-restarted "$TESTDATA/cases/crash-and-restart"
 	[[ ${lines[0]} == "1 broker crashed, "* ]]
-	grep -q '^!.*broker-restarted .*crashed and restarted before it was' <<<"$output"
-	grep -q '^ .*broker-restarted' <<<"$output"
+	grep -q '^ *!.*broker-restarted .*crashed and restarted before it was' <<<"$output"
+	grep -q '^ *2.*broker-restarted' <<<"$output"
 }
 
 @test "a storm of elections is one line and a problem, and no step sets it off again" {
 	run -0 "$KMETA_BIN/kmeta-report" --offset=96.. "$storm"
-	[[ ${lines[0]} == "A controller was elected 143 times; "* ]]
-	grep -q '^!.*controller-elected .*134 events' <<<"$output"
+	[[ ${lines[0]} == "A controller was elected 143 times"* ]]
+	grep -q '^!.* 143 controller elections' <<<"$output"
 	run "$KMETA_BIN/kmeta-info" "$storm"
 	[[ $output == *"143 controller elections in 104 s"*"keep broker 31 stopped"* ]]
 	[[ $output != *"start broker"* ]]

@@ -269,7 +269,8 @@ def test_one_shared_listener_explains_a_lag_only_if_at_most_one_leader_has_follo
 
 def test_every_output_times_a_power_cut_from_its_start():
     node = node_of('full-report-times-a-power-cut-in-seconds')
-    assert re.search('(?s)back after up to 7 h.*; up to 21 h 0 min total.*orders/0  up to 7 h', kmeta('report', node).stdout)
+    assert re.search('(?s)back after up to 7 h.*; up to 21 h 0 min total.*orders/0  up to 7 h',
+                     kmeta('report', '-v', node).stdout)
     assert re.search('back after up to 7h.*orders/0</td><td>up to 7h', kmeta('report', '-o', 'html', node).stdout, re.DOTALL)
     assert report(node)[1]['withoutLeader'].items() >= {'milliseconds': 6030, 'unknown': ['milliseconds']}.items()
 

@@ -379,12 +379,10 @@ def test_verbose_lists_the_events_under_their_line():
     assert re.search(r'topic orders: partitions 6 -> 9\n {6}\S+ +@138 +topic-grown  topics/orders  partitions 6 -> 9\n', said)
 
 
-@pytest.mark.parametrize(('form', 'first', 'second'), [('markdown', '### Summary', '### Story'),
-                                                      ('html', 'id="summary"', 'id="story"')])
-def test_documents_start_with_the_summary(form, first, second):
-    said = kmeta('report', '-o', form, FULL / 'node-1').stdout
-    assert said.index(first) < said.index(second)
-    assert second not in kmeta('report', '--summary', '-o', form, FULL / 'node-1').stdout
+def test_a_page_starts_with_the_summary():
+    said = kmeta('report', '-o', 'html', FULL / 'node-1').stdout
+    assert said.index('id="summary"') < said.index('id="events"')
+    assert 'id="events"' not in kmeta('report', '--summary', '-o', 'html', FULL / 'node-1').stdout
 
 
 def test_names_stay_text_in_a_page():
@@ -409,24 +407,24 @@ def test_among_many_brokers_that_fell_out_of_sync_the_verdict_names_the_one_that
 
 
 def test_an_event_line_names_broker_0_and_calls_a_controller_one():
-    said = kmeta('report', *log_of(made.broker(0, False), 1, made.fence(0)), statuses=(0, 1)).stdout
-    assert 'broker-fenced  broker 0' in said
-    said = kmeta('report', FULL / 'node-1', statuses=(0, 1)).stdout
-    assert 'controller-elected  controller 1' in said and 'controller-registered  controllers ' in said
+    said = kmeta('report', '-o', 'html', *log_of(made.broker(0, False), 1, made.fence(0)), statuses=(0, 1)).stdout
+    assert 'broker fenced  broker 0' in said
+    said = kmeta('report', '-o', 'html', FULL / 'node-1', statuses=(0, 1)).stdout
+    assert 'controller elected  controller 1' in said and 'controller registered  controllers ' in said
 
 
 def test_an_event_line_names_at_most_32_brokers():
     brokers = range(10, 50)
-    said = kmeta('report', *log_of(*(made.broker(node, False) for node in brokers)), statuses=(0, 1)).stdout
+    said = kmeta('report', '-o', 'html', *log_of(*(made.broker(node, False) for node in brokers)), statuses=(0, 1)).stdout
     assert f'brokers {", ".join(map(str, brokers[:32]))}, ... (40 events' in said
 
 
 def test_a_line_of_several_entities_has_no_description_that_only_one_has():
     for second, has_one in (8, True), (3, False):
         log = log_of(made.broker(7, False), made.broker(8, False), isr(0, 1, 2), made.fence(7), made.fence(second))
-        said = kmeta('report', *log, statuses=(0, 1)).stdout
-        assert bool(re.search(rf'brokers 7, {second} \(2 events\)(  .*)?;', said)[1]) == has_one
-    said = kmeta('report', TESTDATA / 'situations/all-brokers-down/node-1', statuses=(0, 1)).stdout
+        said = kmeta('report', '-o', 'html', *log, statuses=(0, 1)).stdout
+        assert bool(re.search(rf'brokers 7, {second} \(2 events\)(  [^<]*)?;', said)[1]) == has_one
+    said = kmeta('report', '-o', 'html', TESTDATA / 'situations/all-brokers-down/node-1', statuses=(0, 1)).stdout
     assert 'brokers 12, 11, 13 (3 events): 4 leaders moved' in said
 
 
@@ -439,8 +437,8 @@ def test_a_short_lived_topic_that_rejects_writes_is_no_routine(in_sync, is_routi
 
 
 def test_an_error_without_leaderless_partitions_has_the_peak_of_under_replicated_ones():
-    said = kmeta('report', TESTDATA / 'situations/rack-down/node-1', statuses=(0, 1)).stdout
-    assert re.search(r'^! .* brokers 12, 13 \(2 events\).*; peak: 5 under-replicated$', said, re.MULTILINE)
+    said = kmeta('report', '-o', 'html', TESTDATA / 'situations/rack-down/node-1', statuses=(0, 1)).stdout
+    assert re.search(r'error</td>.* brokers 12, 13 \(2 events\).*; peak: 5 under-replicated<', said)
 
 
 def test_more_brokers_return_than_are_remembered():

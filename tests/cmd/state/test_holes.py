@@ -148,7 +148,7 @@ def test_an_absence_does_not_last_to_the_end_across_a_hole():
     write_logs()
     spoil('aged', FAULTS['gap'], 130)
     for form in 'text', 'html':
-        lines = kmeta('report', '-o', form, 'aged', statuses=(2,)).stdout
+        lines = kmeta('report', '-v', '-o', form, 'aged', statuses=(2,)).stdout
         assert set(re.findall('; still down (before the missing records|at the end)', lines)) == {'before the missing records'}
 
 
