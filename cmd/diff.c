@@ -14,6 +14,7 @@ static const struct option_word diff_formats[] = {
 	[DIFF_TEXT] = { "text", "default" },
 	[DIFF_JSON] = { "json", "one line per change" },
 	[DIFF_SH] = { "sh", "a script that applies the changes with Kafka's tools" },
+	[DIFF_REASSIGNMENT] = { "reassignment", "the file for kafka-reassign-partitions" },
 	{ "", NULL }
 };
 
@@ -112,7 +113,7 @@ static const struct command_option diff_options[] = {
 	  .argument = "PATTERN,...",
 	  .help = "with --summary, --by-name or -o sh, exclude topics or paths",
 	  .manual =
-	          "With --summary, --by-name or `-o sh`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
+	          "With --summary, --by-name, `-o sh` or `-o reassignment`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
 	          "On a terminal, it implies --summary. May be repeated.",
 	  TO_FUNCTION(take_excluded),
 	  .value = "pattern" },
@@ -147,8 +148,9 @@ static const struct command_option diff_options[] = {
 	{ .name = "partial",
 	  .group = GROUP_READING,
 	  .help = "accept states with unknown values",
-	  .manual = "Accept a point before the oldest snapshot, or a log that starts after offset "
-	            "0 and has no snapshot. Unknown values are marked.",
+	  .manual =
+	          "Also list the changes that depend on unknown values, which are marked, and accept "
+	          "a log that starts after offset 0 and has no snapshot.",
 	  TO_FLAG(struct diff, load.partial),
 	  .excludes = "log" },
 	OUTPUT_OPTION(struct diff, format, diff_formats, "OUTPUT"),
@@ -192,8 +194,8 @@ static const struct command_option diff_options[] = {
 };
 
 static const struct option_text diff_texts[] = {
-	{ "quiet", "print only errors, --stat and the -o sh script",
-	  "Print only errors, and set the exit status. `--stat` and the `-o sh` script are still "
+	{ "quiet", "print only errors, --stat, a script or a reassignment",
+	  "Print only errors, and set the exit status. `--stat`, a script and a reassignment are still "
 	  "printed." },
 	{ NULL, NULL, NULL }
 };
@@ -210,7 +212,7 @@ static void start_at_snapshot(struct diff *d)
 	const struct kmeta_point end = { .kind = KMETA_POINT_END };
 	struct common *c = &d->common;
 
-	if (d->log || d->format == DIFF_SH || c->inputs->point || !c->inputs->extent.is_directory ||
+	if (d->log || diff_alters(d) || c->inputs->point || !c->inputs->extent.is_directory ||
 	    !input_end(c->inputs))
 		common_usage(c, "%s", c->command->missing);
 	if (extent_checkpoint(&c->inputs->extent, end).offset < 0)
@@ -224,8 +226,7 @@ static void start_at_snapshot(struct diff *d)
 /* A script changes a cluster, so it takes each name only as it was typed, and changes no other topic's ACLs. */
 static void prepare_diff_filter(struct diff *d)
 {
-	if (d->format == DIFF_SH || d->by_name ||
-	    (d->kinds && !(d->kinds >> KMETA_PARTITION & 1))) {
+	if (diff_alters(d) || d->by_name || (d->kinds && !(d->kinds >> KMETA_PARTITION & 1))) {
 		filters_prepare(&d->common);
 		d->common.filter->omits_shared_acls = d->format == DIFF_SH;
 		return;
@@ -233,6 +234,31 @@ static void prepare_diff_filter(struct diff *d)
 	filters_prepare_partitions(&d->common);
 	FOR_EACH_IN (struct diff_word, word, &d->excluded)
 		filters_respell_partition(&d->common, word->text);
+}
+
+static void check_altering_options(struct diff *d)
+{
+	struct common *c = &d->common;
+	const char *format = diff_formats[d->format].word;
+
+	if (c->inputs_count > 2)
+		common_usage(c, "-o %s expects 2 inputs, got %zu", format, c->inputs_count);
+	if (d->wants_summary || d->name_only)
+		common_usage(c, "--%s cannot be combined with -o %s",
+		             d->name_only ? "name-only" : "summary", format);
+	if (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0)
+		common_usage(c,
+		             "-o %s cannot be combined with --log, --stat, --ignore, --prefix or "
+		             "--limit. To narrow the %s or --exclude",
+		             format,
+		             d->format == DIFF_SH ? "script, use --only" : "file, use --topic");
+	if (d->format == DIFF_SH)
+		return;
+	if (d->by_name)
+		common_usage(c, "-o reassignment cannot be combined with --by-name, which does not "
+		                "compare replicas");
+	if (d->kinds && !(d->kinds & (1U << KMETA_TOPIC | 1U << KMETA_PARTITION)))
+		common_usage(c, "-o reassignment moves partitions, which --only leaves out");
 }
 
 /* Without output, no pager is needed. */
@@ -261,25 +287,22 @@ static void diff_check(struct common *c)
 		                "exactly one input");
 	if (c->inputs_count == 1 && !c->since && !c->until)
 		start_at_snapshot(d);
-	if (c->inputs_count > 2 && (d->log || d->format == DIFF_SH))
-		common_usage(c, "%s expects 2 inputs, got %zu", d->log ? "--log" : "-o sh",
-		             c->inputs_count);
+	if (diff_alters(d))
+		check_altering_options(d);
+	if (c->inputs_count > 2 && d->log)
+		common_usage(c, "--log expects 2 inputs, got %zu", c->inputs_count);
 	d->wants_summary |= d->excluded.count && !d->by_name && !d->stat && !d->log &&
-	                    d->format != DIFF_SH && isatty(STDOUT_FILENO);
-	if (d->wants_summary && (d->stat || d->format == DIFF_SH))
-		common_usage(c, "--summary cannot be combined with --stat or -o sh");
+	                    !diff_alters(d) && isatty(STDOUT_FILENO);
+	if (d->wants_summary && d->stat)
+		common_usage(c, "--summary cannot be combined with --stat");
 	if (d->name_only && (d->stat || d->format != DIFF_TEXT))
-		common_usage(c, "--name-only cannot be combined with --stat, --json or -o sh");
-	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
-		common_usage(c,
-		             "-o sh cannot be combined with --log, --stat, --ignore, --prefix or "
-		             "--limit. To narrow the script, use --only or --exclude");
-	if (!d->by_name && ((d->excluded.count && d->format != DIFF_SH && !d->wants_summary) ||
+		common_usage(c, "--name-only cannot be combined with --stat or --json");
+	if (!d->by_name && ((d->excluded.count && !diff_alters(d) && !d->wants_summary) ||
 	                    d->prefix || d->defaults.count))
-		common_usage(
-			c,
-			"--prefix and --default require --by-name; --exclude requires --by-name, "
-			"--summary or -o sh. To exclude topics in other modes, use --not-topic");
+		common_usage(c,
+		             "--prefix and --default require --by-name; --exclude requires "
+		             "--by-name, --summary, -o sh or -o reassignment. To exclude topics in "
+		             "other modes, use --not-topic");
 	for (size_t i = 0; i < d->excluded.count; i++)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)

@@ -34,34 +34,56 @@ static void put_difference_text(struct kmeta_buffer *out, const struct differenc
 	buffer_char(out, '\n');
 }
 
-static void put_different_field(struct kmeta_buffer *out, const struct difference *x, int i)
+/* "row" NULL: that side lacks the topic. */
+static void put_measure(struct kmeta_buffer *out, const struct content_row *row, int field)
 {
-	const char *name = x->after->fields[i].name;
+	const struct factors factors = row ? factors_of_topic(row->stored) : (struct factors){};
 
-	if (x->change != KMETA_CHANGED) {
-		member_json(out, name, bytes_of(x->after->fields[i].json));
-		return;
-	}
-	IN_ARRAY (out, name) {
-		member_json(out, NULL, bytes_of(x->before->fields[i].json));
-		member_json(out, NULL, bytes_of(x->after->fields[i].json));
+	if (!row)
+		member_json(out, NULL, bytes_of("null"));
+	else if (field == CONTENT_FACTORS)
+		factors_put_counts(out, factors, true);
+	else
+		member_count(out, NULL,
+		             field == CONTENT_PARTITIONS ? factors.partitions : factors.lowest);
+}
+
+/* These stand for the partitions of a topic, which are not listed by name. */
+static void put_measures(struct kmeta_buffer *out, const struct difference *x)
+{
+	for (unsigned left = x->fields; left; left &= left - 1) {
+		const int i = __builtin_ctz(left);
+
+		IN_ARRAY (out, x->after->fields[i].name) {
+			put_measure(out, x->change == KMETA_ADDED ? NULL : x->before, i);
+			put_measure(out, x->change == KMETA_REMOVED ? NULL : x->after, i);
+		}
 	}
 }
 
-static void put_difference_json(struct kmeta_buffer *out, const struct difference *x)
+static void put_named_json(struct diff *d, const struct difference *x,
+                           const struct kmeta_change *change)
 {
-	IN_JSON_LINE (out) {
-		member_text(out, "change", kmeta_change_kind_name(x->change));
-		member_text(out, "entity", kmeta_entity_kind_name(x->after->kind));
-		IN_OBJECT (out, "key")
-			member_text(out, "path", x->after->path);
-		IN_OBJECT (out, "fields")
-			for (unsigned left = x->fields; left; left &= left - 1)
-				put_different_field(out, x, __builtin_ctz(left));
-	}
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+	const char *ignored = x->change == KMETA_CHANGED ? "salt,storedKey,serverKey" : NULL;
+	struct kmeta_buffer *out = &d->common.out.buffer, key = {}, fields = {};
+
+	if (entity->kind == KMETA_TOPIC || entity->kind == KMETA_ACL)
+		content_field_of(entity, entity->kind == KMETA_ACL ? "id" : "topicId")->flags |=
+			KMETA_VALUE_NULL;
+	if (entity->kind == KMETA_TOPIC)
+		put_measures(&fields, x);
+	member_text(&key, "path", x->after->path);
+	IN_JSON_LINE (out)
+		change_put_json(out, change, ignored, d->common.flags,
+		                (struct change_extras){ kmeta_buffer_bytes(&key),
+		                                        kmeta_buffer_bytes(&fields) });
+	out->failed |= !buffer_close(&key);
+	out->failed |= !buffer_close(&fields);
 }
 
-static void summarize_rows(struct diff *d, const struct difference *x)
+/* Passes the rows on as an ordinary change, to the summary or to JSON. */
+static void pass_as_change(struct diff *d, const struct difference *x)
 {
 	struct snapshot first = { .image = d->images[0], .flags = KMETA_WALK_NEWEST };
 	struct snapshot second = { .image = d->images[1], .flags = KMETA_WALK_NEWEST };
@@ -72,9 +94,11 @@ static void summarize_rows(struct diff *d, const struct difference *x)
 	d->common.different = true;
 	if ((change.before && !content_entity(x->before, &first, &before)) ||
 	    (change.after && !content_entity(x->after, &second, &after)))
-		d->summary->text.failed = true;
-	else
+		d->common.out.buffer.failed = true;
+	else if (d->summary)
 		summary_add(d->summary, &change);
+	else
+		put_named_json(d, x, &change);
 	snapshot_release(&first);
 	snapshot_release(&second);
 }
@@ -121,12 +145,10 @@ static void see_rows(struct diff *d, struct difference x)
 	if ((x.change == KMETA_CHANGED && !x.fields) ||
 	    (!d->summary && !diff_count(d, x.after->kind, x.change)))
 		return;
-	if (d->summary)
-		summarize_rows(d, &x);
+	if (d->summary || d->format == DIFF_JSON)
+		pass_as_change(d, &x);
 	else if (d->name_only)
 		buffer_format(&d->common.out.buffer, "%s\n", x.after->path);
-	else if (d->format == DIFF_JSON)
-		put_difference_json(&d->common.out.buffer, &x);
 	else
 		put_difference_text(&d->common.out.buffer, &x);
 }

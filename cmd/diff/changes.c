@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cluster/alter/alter.h"
+#include "cluster/changes/certain.h"
 #include "cluster/changes/diff.h"
 #include "cluster/changes/difference.h"
 #include "content.h"
@@ -88,32 +89,49 @@ static bool is_selected_change(const struct comparison *comparison,
 	        filter->names_partitions || lacks_line_of_topic(d, change));
 }
 
+/* The epochs of a partition show that it has changed, but not that its topic has. */
+static bool is_sure_change(const struct diff *d, const struct kmeta_change *change, bool is_open)
+{
+	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+
+	return !is_open || ((!d->kinds || d->kinds >> kind & 1) && !change_is_unproven(change) &&
+	                    !change_is_unsure(change, d->ignored));
+}
+
 static bool see_change(void *context, const struct kmeta_change *change)
 {
 	struct comparison *comparison = context;
 	struct content_filter *filter = &comparison->filter;
 	struct diff *d = filter->d;
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
-	bool is_unsure;
+	const bool is_selected = is_selected_change(comparison, change);
+	const bool is_beside_topics = d->summary && kind == KMETA_PARTITION && !d->is_unrelated &&
+	                              d->kinds >> KMETA_TOPIC & 1;
+	bool is_unsure, is_open;
 
-	if (!is_selected_change(comparison, change) ||
+	if (!(is_selected || is_beside_topics) ||
 	    !change_is_wanted(change, d->common.filter, diff_topic_names(d)) ||
 	    !kmeta_change_shows(change, d->ignored) ||
 	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
+	if (!is_selected)
+		return summary_add_other_partition(d->summary, change);
 	is_unsure = change_is_unsure(change, d->ignored);
 	d->has_masked |= change_is_masked(change);
 	/* A warning says what could not be compared. */
 	if (is_unsure && change_is_masked(change))
 		return true;
 	d->common.different = true;
-	comparison->has_sure_change |= !is_unsure;
+	is_open = change_is_open(change, d->ignored);
+	comparison->has_sure_change |= is_sure_change(d, change, is_open);
 	if (d->summary)
 		return summary_add(d->summary, change);
 	d->unproven[kind][kmeta_change_kind(change)] += is_unsure || change_is_unproven(change);
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
+	} else if (is_open && d->omits_open && !d->stat) {
+		d->open[kind]++;
 	} else if (diff_count(d, kind, kmeta_change_kind(change))) {
 		put_change(d, change);
 	}
@@ -140,6 +158,21 @@ static size_t count_unsure(const struct diff *d, size_t kind)
 	return d->unproven[kind][KMETA_ADDED] + d->unproven[kind][KMETA_CHANGED];
 }
 
+static bool has_lower_bounds(const struct diff *d, size_t kind)
+{
+	return kind < KMETA_ENTITY_KINDS && d->uncertain >> kind & 1;
+}
+
+/* Even a count of 0 has a line if the comparison cannot see all entities of its kind. */
+static bool has_stat_line(const struct diff *d, size_t kind)
+{
+	const size_t *counts = d->counts[kind];
+
+	return counts[KMETA_ADDED] || counts[KMETA_REMOVED] || counts[KMETA_CHANGED] ||
+	       (has_lower_bounds(d, kind) &&
+	        diff_hidden_kinds(d->images[0], d->images[1]) >> kind & 1);
+}
+
 static void put_counts_json(struct diff *d, const char *name, size_t kind)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -155,6 +188,8 @@ static void put_counts_json(struct diff *d, const char *name, size_t kind)
 			member_count(out, "possiblyRemoved", d->unproven[kind][KMETA_REMOVED]);
 		if (kind == KMETA_PARTITION)
 			member_count(out, "onlyEpochsOrOrder", d->minor);
+		if (has_lower_bounds(d, kind))
+			member_words(out, "unknown", "added removed changed");
 	}
 }
 
@@ -166,9 +201,8 @@ static void put_stat(struct diff *d)
 		const char *name = k < KMETA_ENTITY_KINDS
 		                           ? kmeta_entity_kind_name((enum kmeta_entity_kind)k)
 		                           : "unknown";
-		const size_t *counts = d->counts[k];
 
-		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
+		if (!has_stat_line(d, k))
 			continue;
 		diff_heading(d);
 		if (d->format == DIFF_JSON) {
@@ -187,8 +221,32 @@ static void put_stat(struct diff *d)
 			                    d->minor);
 		if (count_unsure(d, k))
 			kmeta_buffer_format(out, ", %zu with unknown values", count_unsure(d, k));
+		if (has_lower_bounds(d, k))
+			buffer_text(out, "; lower bounds, since some values are unknown");
 		buffer_char(out, '\n');
 	}
+}
+
+/* Output for programs has only changes, so they get this line on standard error. */
+static void put_open_counts(struct diff *d)
+{
+	struct kmeta_buffer line = {};
+
+	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
+		if (d->open[kind])
+			buffer_format(&line, "%s %zu %s",
+			              line.size ? "," : "not listed:", d->open[kind],
+			              kmeta_entity_kind_noun(kind, (int64_t)d->open[kind]));
+	if (line.size)
+		buffer_text(&line, " with unknown values; use --partial to list them");
+	if (line.size && lists_as_text(d)) {
+		diff_heading(d);
+		buffer_format(&d->common.out.buffer, "%s\n", buffer_string(&line));
+	} else if (line.size) {
+		common_note(&d->common, "%s", buffer_string(&line));
+	}
+	d->common.out.buffer.failed |= !buffer_close(&line);
+	memset(d->open, 0, sizeof(d->open));
 }
 
 static void put_totals_of_list(struct diff *d)
@@ -203,6 +261,7 @@ static void put_totals_of_list(struct diff *d)
 			d->minor, d->minor == 1 ? "partition differs" : "partitions differ");
 	if (d->stat)
 		put_stat(d);
+	put_open_counts(d);
 	common_note_more(&d->common, d->more);
 	memset(d->counts, 0, sizeof(d->counts));
 	memset(d->unproven, 0, sizeof(d->unproven));
@@ -274,19 +333,56 @@ static void put_unrelated(struct diff *d)
 		}
 }
 
+/* Says what the comparison could not tell, which may change the status. */
+static enum kmeta_status conclude(struct diff *d, bool has_sure_change, struct kmeta_finding *why)
+{
+	diff_say_retention(d, has_sure_change);
+	diff_doubt_secrets(d, has_sure_change);
+	if (d->common.different)
+		return KMETA_OK;
+	diff_doubt_equality(d);
+	if (diff_doubt_tags(d, why) != KMETA_OK)
+		return KMETA_FAILED;
+	put_no_differences(d);
+	return KMETA_OK;
+}
+
+static enum kmeta_status list_differences(struct diff *d, struct comparison *comparison,
+                                          struct kmeta_finding *why)
+{
+	if (d->is_unrelated && selects_ids(d))
+		put_unrelated(d);
+	if ((d->by_name || d->is_unrelated) && diff_by_name(d, why) != KMETA_OK)
+		return KMETA_FAILED;
+	comparison->has_sure_change = d->common.different;
+	if (!d->by_name &&
+	    diff_states(d->images[0], d->images[1], see_change, comparison, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!d->summary)
+		return KMETA_OK;
+	if (diff_print_summary(d, why) != KMETA_OK)
+		return KMETA_FAILED;
+	/* The summary has no lines for nodes that differ only in their IDs. */
+	if (d->is_unrelated && !selects_ids(d) && d->common.different && !d->summary->count)
+		put_unrelated(d);
+	return KMETA_OK;
+}
+
 enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
 {
+	const bool is_filtered = d->excluded.count || !kmeta_filter_is_empty(d->common.filter);
 	struct summary summary = { .images = { d->images[0], d->images[1] },
 		                   .ignored = d->ignored,
 		                   .flags = d->common.flags,
 		                   .by_name = d->by_name || d->is_unrelated,
-		                   .omits_health = d->kinds && !(d->kinds >> KMETA_PARTITION & 1),
+		                   .omits_partitions =
+		                           d->kinds && !(d->kinds >> KMETA_PARTITION & 1),
 		                   .is_for_json = d->format == DIFF_JSON,
 		                   .may_delete = lists_as_text(d) ? alter_may_delete : NULL,
 		                   .wants_details =
 		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
 		                   .context = d,
-		                   .wants_unchanged = wants_unchanged };
+		                   .wants_unchanged = is_filtered ? wants_unchanged : NULL };
 	struct comparison comparison = { .filter.d = d, .summary = &summary };
 	const bool was_different = d->common.different; /* earlier in a series */
 	enum kmeta_status status;
@@ -296,13 +392,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
 		d->summary = &summary;
 	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
-	if (d->is_unrelated && selects_ids(d))
-		put_unrelated(d);
-	status = summary.by_name ? diff_by_name(d, why) : KMETA_OK;
-	if (status == KMETA_OK && !d->by_name)
-		status = diff_states(d->images[0], d->images[1], see_change, &comparison, why);
-	if (status == KMETA_OK && d->summary)
-		status = diff_print_summary(d, why);
+	status = list_differences(d, &comparison, why);
 	if (!content_filter_release(&comparison.filter))
 		status = finding_memory(why);
 	d->summary = NULL;
@@ -313,12 +403,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 	                              d->counts[KMETA_ENTITY_KINDS][KMETA_REMOVED];
 	put_totals_of_list(d);
 	if (status == KMETA_OK)
-		diff_doubt_secrets(d, comparison.has_sure_change ||
-		                              (summary.by_name && d->common.different));
-	if (status == KMETA_OK && !d->common.different)
-		diff_doubt_equality(d);
-	if (status == KMETA_OK && !d->common.different)
-		put_no_differences(d);
+		status = conclude(d, comparison.has_sure_change, why);
 	d->common.different |= was_different;
 	return status;
 }

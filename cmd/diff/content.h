@@ -7,12 +7,12 @@
 #include "core/base/table.h"
 #include "diff.h"
 
-enum { CONTENT_FIELDS = 3 };
+/* The fields of a topic. Any other kind has one at most. */
+enum { CONTENT_PARTITIONS, CONTENT_FACTOR, CONTENT_FACTORS, CONTENT_FIELDS };
 
 struct content_field {
-	const char *name; /* NULL: no more */
-	const char *exact, *text,
-		*json; /* only "exact" has a hidden secret; empty: the field tells nothing */
+	const char *name;         /* NULL: no more */
+	const char *exact, *text; /* only "exact" has a hidden secret; empty: it tells nothing */
 };
 
 struct content_row {
@@ -20,6 +20,7 @@ struct content_row {
 	const char *path;              /* of an ACL: with its fields instead of its id */
 	const void *stored;            /* its topic or item in the image */
 	struct kmeta_bytes topic_name; /* without the prefix */
+	struct kmeta_bytes resource;   /* the same for a config or an ACL, also a prefixed one */
 	struct content_field fields[CONTENT_FIELDS];
 };
 
@@ -41,6 +42,9 @@ void content_release_rows(struct content *content);
 /* Decodes the entity of a row, with the prefix stripped. False: out of memory. */
 bool content_entity(const struct content_row *row, struct snapshot *from,
                     struct kmeta_entity *entity);
+
+/* Returns a field of such an entity, which the caller may change. */
+struct kmeta_field *content_field_of(const struct kmeta_entity *entity, const char *name);
 
 /* The context of content_is_wanted(). Begin with "d" alone. */
 struct content_filter {

@@ -7,7 +7,7 @@
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
 
-enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH };
+enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH, DIFF_REASSIGNMENT };
 
 /* The items of an option with a list. */
 struct diff_words {
@@ -45,7 +45,17 @@ struct diff {
 	size_t unproven[KMETA_ENTITY_KINDS + 1]
 		       [3]; /* of these: unknown values may have caused them */
 	bool has_masked;    /* a secret could not be compared */
+	unsigned uncertain; /* the kinds, as bits, whose changes unknown values may affect */
+	bool omits_open;    /* only retention makes them unknown: see change_is_open() */
+	size_t open[KMETA_ENTITY_KINDS]; /* the changes that are therefore only counted */
+	bool accepts_tags;               /* --accept-unknown was given, and is not just implied */
 };
+
+/* True if the output is for changing a cluster. */
+static inline bool diff_alters(const struct diff *d)
+{
+	return d->format == DIFF_SH || d->format == DIFF_REASSIGNMENT;
+}
 
 /* Names the two states, if that is still due. */
 void diff_heading(struct diff *d);
@@ -80,6 +90,12 @@ const char *diff_one_log(const struct diff *d);
 /* Reports unknown values in the two states. FAILED: this kind of comparison needs all values. */
 enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why);
 
+/* After the changes: reports the values that retention has made unknown. */
+void diff_say_retention(struct diff *d, bool has_sure_change);
+
+/* After no difference was found: sets status 2 if unknown tagged fields may differ. */
+enum kmeta_status diff_doubt_tags(struct diff *d, struct kmeta_finding *why);
+
 /* After no difference was found: sets status 2 unless the known values prove that there is none. */
 void diff_doubt_equality(struct diff *d);
 
@@ -106,6 +122,9 @@ void diff_say_unmatched(struct diff *d);
 
 /* Prints the script of -o sh. */
 enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why);
+
+/* Prints the file of -o reassignment. */
+enum kmeta_status diff_reassignment(struct diff *d, struct kmeta_finding *why);
 
 /* True if all inputs are snapshots, and no filter is given. */
 bool diff_compares_unknown(const struct diff *d);

@@ -186,6 +186,7 @@ enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why)
 	members[1].input = d->sides[1];
 	if (count > 2)
 		sort_series(c, members);
+	d->accepts_tags = c->accepts_unknown;
 	c->accepts_unknown |= diff_compares_unknown(d);
 	d->sides[0] = members[0].input;
 	for (size_t i = 1; i < count && output_drain(&c->out); i++) {

@@ -74,6 +74,8 @@ enum kmeta_status diff_pair(struct diff *d, struct kmeta_finding *why)
 
 	if (load_both(d, why) != KMETA_OK)
 		return KMETA_FAILED;
+	if (d->format == DIFF_REASSIGNMENT)
+		return diff_reassignment(d, why);
 	return d->format == DIFF_SH
 	               ? diff_script(d, why)
 	               : diff_print(d, diff_compares_unknown(d) && c->unknown.kinds.count, why);

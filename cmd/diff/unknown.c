@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* unknown.c: compares the records of two checkpoints that kmeta does not know, by their bytes. */
+/* unknown.c: compares the records and tagged fields that kmeta does not know, by their bytes. */
 #include <stdlib.h>
 
+#include "cluster/changes/unknown_tags.h"
+#include "cluster/state/partial.h"
+#include "content.h"
 #include "core/log/log_walk.h"
 #include "core/print/json_writer.h"
 #include "core/print/secret.h"
-#include "diff.h"
 
 struct unknown_record {
 	struct kmeta_bytes value; /* first, for bytes_order() */
@@ -119,7 +121,7 @@ bool diff_compares_unknown(const struct diff *d)
 		if (!strstr(port_basename(c->inputs[i].path), ".checkpoint") || c->inputs[i].point)
 			return false;
 	return c->inputs_count > 1 && !d->by_name && !d->kinds && !c->terms.count &&
-	       d->format != DIFF_SH;
+	       !diff_alters(d);
 }
 
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
@@ -138,4 +140,40 @@ enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
 	kmeta_buffer_release(&all.list);
 	pool_release(&all.values);
 	return status;
+}
+
+/* ---- tagged fields ---- */
+
+static bool wants_tagged(void *context, const struct kmeta_entity *entity)
+{
+	const struct diff *d = ((struct content_filter *)context)->d;
+	const unsigned chosen =
+		d->kinds | (d->kinds >> KMETA_TOPIC & 1 ? PARTIAL_KINDS_OF_TOPIC : 0);
+
+	return (!chosen || chosen >> entity->kind & 1) &&
+	       (!d->by_name || content_has_kind(entity->kind)) &&
+	       content_is_wanted(context, entity);
+}
+
+enum kmeta_status diff_doubt_tags(struct diff *d, struct kmeta_finding *why)
+{
+	struct content_filter filter = { .d = d };
+	const struct tags_question question = { .states = { d->images[0], d->images[1] },
+		                                .paths = { d->sides[0]->path, d->sides[1]->path },
+		                                .dialect = d->common.dialect,
+		                                .hides_bytes = d->sides[0]->text.hidden_line ||
+		                                               d->sides[1]->text.hidden_line,
+		                                .wanted = wants_tagged,
+		                                .context = &filter };
+	bool may_differ = false;
+	const enum kmeta_status status =
+		d->accepts_tags ? KMETA_OK : unknown_tags_compare(&question, &may_differ, why);
+
+	if (may_differ)
+		common_warn(
+			&d->common, KMETA_UNKNOWN_TAG,
+			"cannot tell whether the states are equal, because their unknown tagged "
+			"fields may differ; use --accept-unknown to ignore them");
+	d->common.trouble |= may_differ;
+	return content_filter_release(&filter) ? status : finding_memory(why);
 }

@@ -54,6 +54,7 @@ def tool_classes(release):
         'features': f'{moved}.FeatureCommand',
         'leader-election': f'{moved}.LeaderElectionCommand',
         'metadata-quorum': f'{moved}.MetadataQuorumCommand',
+        'reassign-partitions': f'{moved}.reassign.ReassignPartitionsCommand',
         'storage': 'kafka.tools.StorageTool',
         'topics': f'{moved}.TopicCommand',
     }

@@ -167,6 +167,8 @@ static void compare_placement(struct alter *a, const struct topic *now, const st
                               struct kmeta_bytes path)
 {
 	const struct factors has = factors_of_topic(now), wants = factors_of_topic(then);
+	const char *hint =
+		a->options->by_name ? "" : "; kmeta diff -o reassignment prints its file";
 	struct kmeta_buffer change = { 0 };
 	size_t moved = 0, slot = 0;
 
@@ -178,11 +180,11 @@ static void compare_placement(struct alter *a, const struct topic *now, const st
 	}
 	factors_put_change(&change, has, wants);
 	if (factors_differ(has, wants))
-		alter_limit(a, path, "replication factor %s requires kafka-reassign-partitions",
-		            buffer_string(&change));
+		alter_limit(a, path, "replication factor %s requires kafka-reassign-partitions%s",
+		            buffer_string(&change), hint);
 	else if (moved)
-		alter_limit(a, path, "moving %zu %s requires kafka-reassign-partitions", moved,
-		            kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved));
+		alter_limit(a, path, "moving %zu %s requires kafka-reassign-partitions%s", moved,
+		            kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved), hint);
 	a->scratch.failed |= !buffer_close(&change);
 }
 

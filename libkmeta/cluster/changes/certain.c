@@ -66,15 +66,32 @@ static unsigned kinds_affected_within_log(const struct kmeta_image *before,
 	return affected;
 }
 
-bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image *after,
-                     unsigned wanted)
+unsigned diff_uncertain_kinds(const struct kmeta_image *before, const struct kmeta_image *after,
+                              unsigned wanted)
 {
+	unsigned found = partial_kinds(before) | partial_kinds(after);
+
 	if (partial_is_rewound(before) && partial_is_rewound(after) &&
 	    !strcmp(before->rewound.snapshot, after->rewound.snapshot))
-		return !(kinds_affected_within_log(before, after) & wanted);
-	return !((partial_kinds(before) | partial_kinds(after)) & wanted) &&
-	       !(wanted & 1U << KMETA_TOPIC &&
-	         kinds_of_unknown_changes(before, after) & 1U << KMETA_TOPIC);
+		return kinds_affected_within_log(before, after) & wanted;
+	if (wanted & ~found & 1U << KMETA_TOPIC)
+		found |= kinds_of_unknown_changes(before, after) & 1U << KMETA_TOPIC;
+	return found & wanted;
+}
+
+static bool has_own_incomplete_topic(const struct kmeta_image *own, const struct kmeta_image *other)
+{
+	FOR_EACH_VALUE (const struct topic, topic, &own->topics)
+		if (topic->is_incomplete && !image_topic(other, topic->id))
+			return true;
+	return false;
+}
+
+unsigned diff_hidden_kinds(const struct kmeta_image *before, const struct kmeta_image *after)
+{
+	return has_own_incomplete_topic(before, after) || has_own_incomplete_topic(after, before)
+	               ? 1U << KMETA_PARTITION | 1U << KMETA_CONFIG
+	               : 0;
 }
 
 /* ---- states without a base ---- */

@@ -5,9 +5,12 @@
 
 #include "kmeta/state.h"
 
-/* True if no unknown value can affect the changes of these kinds of entities, given as bits. */
-bool diff_is_certain(const struct kmeta_image *before, const struct kmeta_image *after,
-                     unsigned wanted);
+/* Returns those of the wanted kinds of entities, as bits, whose changes an unknown value may affect. */
+unsigned diff_uncertain_kinds(const struct kmeta_image *before, const struct kmeta_image *after,
+                              unsigned wanted);
+
+/* Returns the kinds, as bits, of which a topic that only one state has may have unknown entities. */
+unsigned diff_hidden_kinds(const struct kmeta_image *before, const struct kmeta_image *after);
 
 struct diff_scope {
 	const char *logs[2]; /* that the states come from */

@@ -27,6 +27,18 @@ static inline bool change_is_masked(const struct kmeta_change *change)
 /* True if the sides differ only in unknown values. */
 bool change_is_unsure(const struct kmeta_change *change, const char *ignored);
 
+/* True if it depends on unknown values whether anything differs but what change_is_minor() allows. */
+bool change_is_open(const struct kmeta_change *change, const char *ignored);
+
+/* Further JSON members for the key and the fields of a change. Either may be empty. */
+struct change_extras {
+	struct kmeta_bytes key, fields;
+};
+
+/* Does the work of kmeta_change_json(). */
+void change_put_json(struct kmeta_buffer *out, const struct kmeta_change *change,
+                     const char *ignored, unsigned flags, struct change_extras extras);
+
 /* True for the name of a *.throttled.replicas config. */
 bool config_lists_throttled(struct kmeta_bytes name);
 

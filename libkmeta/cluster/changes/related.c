@@ -2,10 +2,12 @@
 /* related.c: tells whether two states have a common history. */
 #include "cluster/changes/related.h"
 
+#include "cluster/changes/logs.h"
 #include "cluster/state/walk.h"
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/map.h"
+#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/record/decode.h"
 
@@ -46,16 +48,43 @@ static enum kmeta_status meet_random_ids(struct byte_set *set, const struct kmet
 	return set->failed ? finding_memory(why) : status;
 }
 
-/* Elsewhere, snapshots of two clusters may have been copied side by side. */
-static bool are_of_one_log(const char *const paths[2])
+/* Returns the folder of a file in a log. Elsewhere, snapshots of two clusters may lie side by side. */
+static struct kmeta_bytes log_of_path(const char *path)
 {
 	static const char folder[] = "__cluster_metadata-0/";
-	const size_t size = (size_t)(port_basename(paths[0]) - paths[0]);
+	const size_t size = (size_t)(port_basename(path) - path);
 
-	return !strcmp(paths[0], paths[1]) ||
-	       (size >= strlen(folder) &&
-	        text_starts_with(paths[0] + size - strlen(folder), folder) &&
-	        !strncmp(paths[0], paths[1], size));
+	return size >= strlen(folder) && text_starts_with(path + size - strlen(folder), folder)
+	               ? bytes_at(path, size - 1)
+	               : bytes_of(path);
+}
+
+/* The logs of one cluster can diverge only with a new epoch. */
+static bool have_common_past(const char *first, const char *second)
+{
+	struct kmeta_finding ignored; /* a snapshot has no batches, and the loads report damage */
+	struct kmeta_logs logs;
+
+	return !path_is_read_once(first) && !path_is_read_once(second) &&
+	       logs_compare_paths(first, second, NULL, NULL, NULL, &logs, &ignored) == KMETA_OK &&
+	       logs.last_common >= 0 && !(logs.differ && logs.first.epoch == logs.second.epoch);
+}
+
+static enum kmeta_status are_of_one_log(const char *const paths[2], bool *is_one,
+                                        struct kmeta_finding *why)
+{
+	struct kmeta_buffer logs[2] = {};
+	const char *names[2];
+	bool failed = false;
+
+	for (size_t i = 0; i < 2; i++) {
+		buffer_set(&logs[i], log_of_path(paths[i]));
+		names[i] = buffer_string(&logs[i]);
+	}
+	*is_one = !strcmp(names[0], names[1]) || have_common_past(names[0], names[1]);
+	for (size_t i = 0; i < 2; i++)
+		failed |= !buffer_close(&logs[i]);
+	return failed ? finding_memory(why) : KMETA_OK;
 }
 
 enum kmeta_status states_are_unrelated(const struct kmeta_image *const images[2],
@@ -73,12 +102,12 @@ enum kmeta_status states_are_unrelated(const struct kmeta_image *const images[2]
 	FOR_EACH_VALUE (const struct topic, topic, &images[0]->topics)
 		if (image_topic(images[1], topic->id))
 			return KMETA_OK;
-	if (are_of_one_log(paths))
-		return KMETA_OK;
 	status = meet_random_ids(&ids, images[0], NULL, why);
 	if (status == KMETA_OK)
 		status = meet_random_ids(&ids, images[1], &is_shared, why);
 	byte_set_release(&ids);
+	if (status == KMETA_OK && !is_shared)
+		status = are_of_one_log(paths, &is_shared, why);
 	*are_unrelated = !is_shared;
 	return status;
 }

@@ -7,7 +7,7 @@
 
 /*
  * They are if both are complete and have topics, but share no ID of a topic, an ACL, a process or
- * a log directory, and their paths are not of one log. The cluster ID does not tell: a recovery may
+ * a log directory, and their logs have no common past. The cluster ID does not tell: a recovery may
  * change it, clusters reuse one, and a snapshot has none.
  */
 KMETA_CHECKED enum kmeta_status states_are_unrelated(const struct kmeta_image *const images[2],

@@ -71,6 +71,7 @@ bool summary_add(struct summary *s, const struct kmeta_change *change)
 
 	if (entry) {
 		entry->changes++;
+		s->has_partitions |= kmeta_change_entity(change)->kind == KMETA_PARTITION;
 		s->has_new_minimum |= is_new_minimum(entry, kmeta_change_entity(change));
 		summary_relate(s, entry, change);
 	}
@@ -100,10 +101,36 @@ static int summary_order(const void *a, const void *b)
 	return (x->number > y->number) - (x->number < y->number);
 }
 
+static bool is_silent_entry(const struct summary_entry *entry)
+{
+	for (const struct summary_item *c = entry->clauses.first; c; c = c->next)
+		if (*c->text)
+			return false;
+	return (entry->sign == SIGN_CHANGED && !entry->acl) || entry->sign == SIGN_DEGRADED;
+}
+
+/* Such an entry differs only in IDs, in what was not selected, or in what a partial state does not know. */
+static void drop_silent_entries(struct summary *s)
+{
+	size_t kept = 0, changes = 0;
+
+	for (size_t i = 0; i < s->count; i++)
+		if (is_silent_entry(s->entries[i]))
+			changes += s->entries[i]->changes;
+		else
+			s->entries[kept++] = s->entries[i];
+	s->count = kept;
+	if (changes && (s->images[0]->is_partial || s->images[1]->is_partial) &&
+	    summary_counter(s, COUNT_UNKNOWN))
+		s->counts[COUNT_UNKNOWN]->changes += changes;
+}
+
 enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why)
 {
 	summary_close_topic(s);
 	summary_finish_health(s);
+	summary_add_leaders(s);
+	drop_silent_entries(s);
 	for (size_t i = 0; i < s->count; i++) {
 		if (s->entries[i]->acl)
 			summary_finish_acls(s, s->entries[i]);

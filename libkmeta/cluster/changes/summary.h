@@ -52,7 +52,8 @@ struct summary_entry {
 	unsigned operations;         /* of all its ACLs, as bits */
 	int64_t partitions;          /* that a topic had before */
 	bool hides_configs, is_unnamed;
-	bool is_marked; /* for the caller */
+	bool lacks_topic; /* of its configs, which may be an unnamed one */
+	bool is_marked;   /* for the caller */
 };
 
 /* Returns true to keep the change among the details of the entry. */
@@ -96,10 +97,10 @@ struct summary_moves {
 /* Set the first group of members, and zero the rest. */
 struct summary {
 	const struct kmeta_image *images[2];
-	const char *ignored; /* as for kmeta_change_shows() */
-	unsigned flags;      /* KMETA_SHOW_ */
-	bool by_name;        /* two clusters, whose IDs and salts always differ */
-	bool omits_health;   /* it gets only the partitions that change their topic */
+	const char *ignored;   /* as for kmeta_change_shows() */
+	unsigned flags;        /* KMETA_SHOW_ */
+	bool by_name;          /* two clusters, whose IDs and salts always differ */
+	bool omits_partitions; /* it gets only the partitions that change their topic */
 	bool is_for_json;
 	config_may_delete *may_delete; /* NULL: equal changes form no groups */
 	summary_wants *wants_details;  /* may be NULL */
@@ -135,11 +136,14 @@ struct summary {
 	struct lag lags[2]; /* of the images, once they are needed */
 	bool has_lag[2];
 	bool may_lack_partitions; /* unknown values may hide some of a line */
+	bool has_partitions;      /* it got the change of one */
 	bool has_new_minimum;     /* a listed change sets or removes min.insync.replicas */
 };
 
 /* Takes the changes in the order of kmeta_diff(). False: out of memory. */
 bool summary_add(struct summary *s, const struct kmeta_change *change);
+/* With "omits_partitions", takes one of the others, so that a line about health counts them all. */
+bool summary_add_other_partition(struct summary *s, const struct kmeta_change *change);
 KMETA_CHECKED enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why);
 void summary_release(struct summary *s);
 

@@ -124,6 +124,12 @@ static bool is_restart(const struct kmeta_change *change, const struct field_pai
 	       kmeta_entity_is_unknown(change->after, field);
 }
 
+static bool differs_between_clusters(const struct kmeta_entity *entity, struct kmeta_bytes field)
+{
+	return entity->kind == KMETA_SCRAM || bytes_are(field, "incarnationId") ||
+	       bytes_are(field, "brokerEpoch");
+}
+
 /* A node that was added or removed is described without its IDs, epoch and unset flags. */
 static bool is_worth_a_clause(const struct kmeta_field *field, const struct phrase *phrase)
 {
@@ -140,15 +146,19 @@ static bool is_worth_a_clause(const struct kmeta_field *field, const struct phra
 static void end_clause(struct summary *s, struct summary_entry *entry,
                        const struct kmeta_change *change, struct kmeta_bytes name)
 {
-	struct summary_item *clause = summary_append(s, &entry->clauses);
+	struct summary_item *clause;
 	const struct kmeta_fields *was = change->before ? change->before->fields : NULL,
 				  *is = change->after ? change->after->fields : NULL;
 	const char *key;
 
+	/* Each clause has the mark, since it may join a group without the others. */
+	if (entry->lacks_topic)
+		buffer_text(&s->text, ", topic unknown");
+	clause = summary_append(s, &entry->clauses);
 	if (!clause || !*clause->text || !name.size || !s->may_delete)
 		return;
 	clause->risk = risk_of_value(s->may_delete, was, is);
-	if (!s->values[0].size && !s->values[1].size)
+	if (entry->lacks_topic || (!s->values[0].size && !s->values[1].size))
 		return;
 	text_string(&s->text, name);
 	key = summary_keep(s, &s->text);
@@ -203,7 +213,7 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 		const struct kmeta_field *field = p->after ? p->after : p->before;
 		const struct phrase *phrase = phrase_of_field(p->schema->name);
 
-		if ((s->by_name && phrase) ||
+		if ((s->by_name && phrase && differs_between_clusters(entity, name)) ||
 		    !(has_both || label || is_worth_a_clause(field, phrase)))
 			continue;
 		scalar_string(&s->data, name);

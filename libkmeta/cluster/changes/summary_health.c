@@ -150,6 +150,18 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 	return add_to_health(s, WENT_UNCLEAN, change, t);
 }
 
+void summary_count_health(struct summary *s, const struct kmeta_change *change,
+                          const struct transition *t)
+{
+	const enum summary_health health = change_of_health(s, t);
+	const bool is_unclean = is_unclean_election(s, t);
+
+	if (health != SUMMARY_HEALTHS && !(is_unclean && health == CAME_BACK))
+		add_to_health(s, health, change, t);
+	if (is_unclean)
+		add_to_health(s, WENT_UNCLEAN, change, t);
+}
+
 /* ---- partitions that a new min.insync.replicas leaves below it ---- */
 
 /* True if the partition has a leader and has fallen below its minimum, but is on no line yet. */
@@ -251,12 +263,13 @@ void summary_finish_health(struct summary *s)
 {
 	const bool may_be_more = may_hide_harm(s->images[0]) || may_hide_harm(s->images[1]);
 
-	if (s->has_new_minimum && !s->by_name && !s->omits_health && !ignores_replication(s))
+	if (s->has_new_minimum && !s->by_name && !s->omits_partitions && !ignores_replication(s))
 		add_fallen(s);
 	for (enum summary_health health = 0; health < SUMMARY_HEALTHS; health++) {
 		struct summary_partitions *group = &s->health[health];
 
-		if (!group->entry)
+		/* Harm that no selected change has would not agree with the exit status. */
+		if (!group->entry || (s->omits_partitions && !group->entry->related))
 			continue;
 		group->entry->number = health;
 		put_health_text(s, health);

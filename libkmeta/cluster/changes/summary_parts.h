@@ -57,10 +57,17 @@ void summary_transition(const struct summary *s, struct transition *t,
 struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
                                          const struct transition *transition);
 
+/* Only counts the partition in such entries, for a change that is not listed. */
+void summary_count_health(struct summary *s, const struct kmeta_change *change,
+                          const struct transition *transition);
+
 /* Write the clauses that cover several changes. */
 void summary_finish_acls(struct summary *s, struct summary_entry *entry);
 void summary_close_topic(struct summary *s);
 void summary_finish_health(struct summary *s);
+
+/* Adds an entry if the number of partitions off their preferred leader has changed. */
+void summary_add_leaders(struct summary *s);
 
 /* Replaces the clauses that many entries share by one entry for each. */
 void summary_form_groups(struct summary *s);

@@ -52,7 +52,7 @@ def offsets(*words, **options):
 @pytest.mark.parametrize('option', ['--stat', '--by-name'])
 def test_a_series_reports_an_unknown_state_as_its_pair_does(option):
     lose(0)
-    pair, series = (kmeta('diff', option, *points, statuses=(2,))
+    pair, series = (kmeta('diff', option, *points, statuses=(1 if option == '--stat' else 2,))
                     for points in (['node@400', 'node@700'], ['node@900', 'node@400', 'node@700']))
     assert 'unknown before the oldest snapshot' in pair.stderr
     assert series.stderr == pair.stderr
@@ -86,7 +86,7 @@ def test_what_a_partial_state_has_not_met_is_neither_removed_nor_added():
 
 def test_a_deleted_topic_without_a_name_is_added_in_the_other_direction():
     lose(0)
-    forwards, backwards = (kmeta_json('diff', '--only=topics', *points, statuses=(2,))
+    forwards, backwards = (kmeta_json('diff', '--only=topics', *points, statuses=(1,))
                            for points in (['node@311', 'node@615'], ['node@615', 'node@311']))
     removed = [x['key'] for x in forwards if x['change'] == 'removed']
     assert removed and removed == [x['key'] for x in backwards if x['change'] == 'added']

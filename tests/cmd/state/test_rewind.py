@@ -42,7 +42,7 @@ def outside_transactions(log):
 
 
 def differences(before, after):
-    return kmeta_json('diff', '--partial', '--show-secrets', before, after, statuses=(0, 1))
+    return kmeta_json('diff', '--partial', '--show-secrets', '--accept-unknown', before, after, statuses=(0, 1))
 
 
 def entities(address, left_out):
@@ -249,7 +249,7 @@ def test_unknown_is_neither_healthy_nor_a_problem_nor_inherited(node):
 
 
 @pytest.mark.parametrize(('words', 'status'), [
-    ('image aged@100', 2), ('topics aged@end-149s', 2), ('diff --since=100 aged', 2), ('diff --partial --since=100 aged', 1),
+    ('image aged@100', 2), ('topics aged@end-149s', 2), ('diff --since=100 aged', 1), ('diff --partial --since=100 aged', 1),
     ('features aged@100', 0), ('acls aged@100', 2), ('image aged@109', 0), ('diff aged@107 aged@108', 1),
     ('diff aged@108 aged@109', 2), ('image --partial aged@99', 2)])
 def test_the_status_is_2_unless_the_answer_is_complete_or_accepted(node, words, status):
