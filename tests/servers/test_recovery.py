@@ -95,7 +95,7 @@ def test_stale_survivor(c):
 def test_kept_log(c):
     c.lose(2, 3)
     recover(c, '--keep-log', '--voters=1', 'node-1', *BROKERS)
-    assert 'topics/early' in c.kmeta('report', 'node-1')
+    assert 'topics/early' in c.kmeta('report', '-v', 'node-1')
 
 
 def test_brokers_only(c):
