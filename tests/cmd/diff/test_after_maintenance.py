@@ -20,8 +20,8 @@ def write_logs(*values):
 
 
 def begin(number, old, new):
-    return made.partition_change(A, number, replicas=[*new, *(each for each in old if each not in new)],
-                                 adding=[each for each in new if each not in old], removing=[each for each in old if each not in new])
+    adding, removing = [each for each in new if each not in old], [each for each in old if each not in new]
+    return made.partition_change(A, number, replicas=[*new, *removing], adding=adding, removing=removing)
 
 
 def end(number, new):
@@ -75,7 +75,8 @@ def moves(said):
 
 
 def test_the_file_has_the_moved_partitions_in_the_order_of_the_second_state():
-    write_logs(begin(0, [1, 2], [4, 2]), end(0, [4, 2]), made.partition_change(A, 1, replicas=[1, 3]), made.partition_leader(A, 2, 2))
+    write_logs(begin(0, [1, 2], [4, 2]), end(0, [4, 2]), made.partition_change(A, 1, replicas=[1, 3]),
+               made.partition_leader(A, 2, 2))
     assert reassignment('whole', f'whole@{START}').stdout == (
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]},'
         '{"topic":"orders","partition":1,"replicas":[3,1]}]}\n')

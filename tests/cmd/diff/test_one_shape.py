@@ -31,7 +31,8 @@ def entities(lot):
 
 
 def snapshot(name, records):
-    Path(name).write_bytes(made.checkpoint([], [made.feature('metadata.version', 20), made.topic('both', b'\1' * 16), *records], 1))
+    shared = made.feature('metadata.version', 20), made.topic('both', b'\1' * 16)
+    Path(name).write_bytes(made.checkpoint([], [*shared, *records], 1))
     return name
 
 

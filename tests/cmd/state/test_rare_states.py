@@ -52,7 +52,8 @@ def test_a_broker_that_assigns_its_replica_before_it_registers_a_new_disk():
 
 def test_a_change_of_disks_counts_only_during_the_outage():
     node = CASES / 'old-disk-change-taints-a-crash/node'
-    elections = {line.split()[2]: MAY_BE_EMPTY in line for line in report('-v', node).splitlines() if ' unclean-election ' in line}
+    elections = {line.split()[2]: MAY_BE_EMPTY in line
+                 for line in report('-v', node).splitlines() if ' unclean-election ' in line}
     assert not elections['@736'] and elections['@1402']
     said = kmeta('image', '--problems', node).stdout
     assert '(unclean-election): broker 24' in said and MAY_BE_EMPTY not in said
