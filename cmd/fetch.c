@@ -10,6 +10,7 @@
 
 #include "common/options/amounts.h"
 #include "core/base/path.h"
+#include "live/net/quorum.h"
 
 enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000 };
 
@@ -271,7 +272,11 @@ static enum kmeta_status open_quorum(struct fetch *f, struct kmeta_finding *why)
 		.context = f,
 	};
 
-	return kmeta_quorum_open(&f->quorum, f->common.typed[0], &options, why);
+	if (kmeta_quorum_open(&f->quorum, f->common.typed[0], &options, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (f->reader.is_guard)
+		quorum_await_servers(f->quorum);
+	return KMETA_OK;
 }
 
 static enum kmeta_status open_copy(struct fetch *f, struct kmeta_finding *why)
@@ -326,7 +331,10 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 		spool_fault(why, NULL, why->system_error, "cannot write a temporary file");
 		why->code = KMETA_CANNOT_WRITE;
 	}
-	return status;
+	if (status != KMETA_FAILED || !f->reader.is_guard || !f->reader.is_waiting)
+		return status;
+	reader_tell_failure(f, why);
+	return KMETA_OK;
 }
 
 static const struct command fetch_command = {

@@ -62,6 +62,7 @@ static enum kmeta_status begin_copy(struct fetch *f, struct kmeta_finding *why)
 
 	for (int i = 0; i < BEGIN_TRIES && status == KMETA_END; i++) {
 		status = kmeta_quorum_begin(f->quorum, f->latest, &from, why);
+		reader_note_leader(f);
 		if (status == KMETA_OK && from.end_offset < f->copy.offset)
 			status = kmeta_quorum_begin(f->quorum, true, &from, why);
 		if (status == KMETA_OK)

@@ -24,6 +24,8 @@ struct fetch {
 		char *scratch;   /* its directory, which messages leave out */
 		bool is_waiting; /* for the copy to catch up */
 		bool is_quiet;
+		bool is_guard;   /* see HOST_FOR_GUARD */
+		bool has_leader; /* and it was told so */
 	} reader;
 
 	struct kmeta_quorum *quorum;
@@ -53,6 +55,12 @@ void reader_begin(struct fetch *f);
 
 /* Tells the reader that the leader has deleted records before they were copied. */
 enum kmeta_status reader_ask_again(struct kmeta_finding *why);
+
+/* Tells a guard once that a leader has answered. Call it whenever one may have. */
+void reader_note_leader(struct fetch *f);
+
+/* Tells a guard why there is no copy, and which controllers answer. */
+void reader_tell_failure(struct fetch *f, const struct kmeta_finding *why);
 
 /* Tells the reader that the copy has caught up, and bounds its size from then on. */
 enum kmeta_status reader_wake(struct fetch *f, struct kmeta_finding *why);

@@ -5,7 +5,7 @@
 
 #include "../common.h"
 #include "core/print/color.h"
-#include "diagnose/quorum/quorum.h"
+#include "diagnose/quorum/clearance.h"
 #include "repair/plan/plan.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
@@ -87,8 +87,8 @@ static inline bool verify_has_all_findings(const struct verify *v, const struct 
 /* Sets the headline of "q", and the exit status. */
 void verify_conclude(struct verify *v, struct quorum *q);
 
-/* False: the quorum of --ask-quorum has not cleared the start, for the reason in "why". */
-bool verify_ask_quorum(struct verify *v, const struct quorum *q, struct kmeta_finding *why);
+/* Puts the answer of the controllers in --ask-quorum into "clearance". */
+void verify_ask_quorum(struct verify *v, const struct quorum *q, struct clearance *clearance);
 
 /* Does all the work of --before-start. */
 enum kmeta_status verify_before_start(struct verify *v, struct kmeta_finding *why);

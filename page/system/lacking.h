@@ -64,6 +64,7 @@ static inline int page_answer(int answer, ...)
 #define LACKING(...) page_fail(ENOSYS, __VA_ARGS__)
 
 #define fork()               LACKING(0)
+#define kill(...)            LACKING(__VA_ARGS__)
 #define setsid()             LACKING(0)
 #define nftw(...)            LACKING(__VA_ARGS__)
 #define poll(...)            LACKING(__VA_ARGS__)

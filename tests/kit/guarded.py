@@ -19,8 +19,7 @@ class Guarded(Cluster):
 
     def on_host(self, node, command, **options):
         own = {'/etc/kafka/server.properties': '"$CONFIG"', '/etc/kafka/kmeta.env': f'{node}.env',
-               '--release=4.3': f'--release={self.release} {self.options}',
-               'c1:9093,c2:9093,c3:9093': self.ask or self.addresses()}
+               'c1:9093,c2:9093,c3:9093': f'{self.ask or self.addresses()} {self.options}'}
         for documented, real in own.items():
             command = command.replace(documented, real)
         return self.shell_as_kafka(f'export TMPDIR={shlex.quote(str(self.home))}\n{command}', node, **options)

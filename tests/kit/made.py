@@ -65,9 +65,9 @@ def partition_change(uuid, number, **fields):
         bytes([tag, len(value)]) + value for tag, value in tags.items())
 
 
-def partition_without_isr(uuid, number, elr):
-    tags = {0: integers([]), 1: struct.pack('>i', -1), 6: integers(elr)}
-    return b'\x01\x05\x02' + struct.pack('>i', number) + uuid + b'\x03' + b''.join(
+def partition_without_isr(uuid, number, elr, last_known=()):
+    tags = {0: integers([]), 1: struct.pack('>i', -1), 6: integers(elr)} | ({7: integers(last_known)} if last_known else {})
+    return b'\x01\x05\x02' + struct.pack('>i', number) + uuid + bytes([len(tags)]) + b''.join(
         bytes([tag, len(value)]) + value for tag, value in tags.items())
 
 
@@ -81,6 +81,10 @@ def fence(node):
 
 def unfence(node):
     return b'\x01\x08' + fence(node)[2:]
+
+
+def controlled_shutdown(node, epoch=0):
+    return b'\x01\x11\x01' + struct.pack('>iq', node, epoch) + bytes([1, 1, 1, 1])
 
 
 def unregister(node):

@@ -8,9 +8,9 @@ Test(acceptance, lasts_until_the_end_of_the_next_day)
 {
 	const int64_t day = 24 * 3600 * 1000LL, midnight = 20000 * day;
 	const struct quorum q = { 0 };
-	const struct acceptance printed = acceptance_of(&q, midnight + day - 1);
+	const struct acceptance printed = acceptance_of(&q, 0, midnight + day - 1);
 
-	cr_assert(acceptance_is_among(&q, printed.code, midnight));
-	cr_assert(acceptance_is_among(&q, printed.code, midnight + 2 * day - 1));
-	cr_assert_not(acceptance_is_among(&q, printed.code, midnight + 2 * day));
+	cr_assert(acceptance_is_among(&q, 0, printed.code, midnight));
+	cr_assert(acceptance_is_among(&q, 0, printed.code, midnight + 2 * day - 1));
+	cr_assert_not(acceptance_is_among(&q, 0, printed.code, midnight + 2 * day));
 }

@@ -125,19 +125,15 @@ static char *new_place_of_host(struct common *c, const char *name)
 static enum kmeta_status try_host(struct common *c, struct host *host, bool is_latest, bool follows)
 {
 	struct sibling fetcher;
-	char *out, *cluster, byte;
+	char *out, byte;
 
 	sibling_require("HOST:PORT");
 	host->path = new_place_of_host(c, host->name);
 	out = common_allocated(c, string_format("--out=%s", host->path));
-	cluster = host->cluster
-	                  ? common_allocated(c, string_format("--cluster-id=%s", host->cluster))
-	                  : NULL;
 	fetcher = host_start_fetch(c, host->name,
 	                           (const char *[]){ out, is_latest ? "--latest" : "--checkpoints",
-	                                             follows ? "--follow" : NULL, cluster });
+	                                             follows ? "--follow" : NULL, NULL });
 	free(out);
-	free(cluster);
 	if (read(fetcher.output, &byte, 1) != 1) {
 		if (!sibling_end(&fetcher) || follows)
 			return KMETA_FAILED;
@@ -246,15 +242,6 @@ const char *hosts_open(struct common *c, const char *name)
 
 	if (!host->path)
 		copy_what_is_needed(c, host);
-	return host->path;
-}
-
-const char *hosts_follow(struct common *c, const char *name, const char *cluster)
-{
-	struct host *host = host_named(c, name);
-
-	host->cluster = cluster;
-	fetch_host(c, host, true, true);
 	return host->path;
 }
 

@@ -7,12 +7,17 @@
 #include "../sibling.h"
 
 /* The one byte that kmeta-fetch may write to the command that reads its copy. */
-enum { HOST_CAUGHT_UP, HOST_ASK_AGAIN };
+enum { HOST_CAUGHT_UP, HOST_ASK_AGAIN, HOST_HAS_LEADER };
+
+/*
+ * With this variable, kmeta-fetch follows from the newest snapshot on, and waits while nobody listens.
+ * It writes HOST_HAS_LEADER before that byte, and the message of a failure in place of it.
+ */
+#define HOST_FOR_GUARD "KMETA_FOR_GUARD"
 
 struct host {
-	char *name;          /* as it was typed, without a point */
-	char *path;          /* of the copy */
-	const char *cluster; /* the ID that it must have; NULL: any. Borrowed */
+	char *name; /* as it was typed, without a point */
+	char *path; /* of the copy */
 	struct sibling follower;
 };
 
@@ -31,9 +36,6 @@ struct json_t *host_ask_status(const struct common *c, const char *name, bool *i
 
 /* Returns the path of the copy, which lasts as long as "c". NULL: it failed, which was reported. */
 const char *hosts_open(struct common *c, const char *name);
-
-/* The same for a copy from the newest snapshot on, which keeps growing. "cluster" may be NULL. */
-const char *hosts_follow(struct common *c, const char *name, const char *cluster);
 
 /*
  * Adds the lines that kmeta-fetch has said while it followed. False: it has given up just now, which is

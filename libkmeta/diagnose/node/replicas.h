@@ -46,7 +46,7 @@ enum folder_verdict {
 	FOLDER_GONE,     /* there is no folder, and it had records */
 	FOLDER_ABSENT,   /* there is none, and nothing says so */
 
-	/* From start_partitions.c. The first three are only for --before-start. */
+	/* From start_partitions.c. The middle two are only for --before-start. */
 	FOLDER_UNFLUSHED,
 	FOLDER_DELETED_LATER,
 	FOLDER_ONLY_WITH_GAP, /* "lack" has the offsets */

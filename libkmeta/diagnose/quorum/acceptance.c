@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * acceptance.c: a code is a hash of what a start, a format and a loss each change, so one that stays in
- * a unit accepts nothing else. It leaves out owners and modes, which start scripts set every time.
+ * acceptance.c: a code is a hash of what a start, a format and a loss each change, and of what the quorum
+ * has objected to, so one that stays in a unit accepts nothing else. It leaves out owners and modes,
+ * which start scripts set every time.
  */
 #include "diagnose/quorum/acceptance.h"
 
@@ -11,8 +12,14 @@
 
 #include "core/base/directory.h"
 #include "core/base/port.h"
+#include "diagnose/node/small_files.h"
 
 enum { DAY = 24 * 3600 * 1000, EMPTY_DEPTH = 4 };
+
+static uint64_t hash_file(const struct stat *st)
+{
+	return table_hash(st->st_ino, &st->st_mtim, sizeof(st->st_mtim));
+}
 
 /* An empty volume has nothing else to tell it from the next one. Hashes add up in any order. */
 static uint64_t hash_directory(const char *path, int depth)
@@ -22,7 +29,7 @@ static uint64_t hash_directory(const char *path, int depth)
 
 	if (!path || stat(path, &st) < 0 || !S_ISDIR(st.st_mode))
 		return 0;
-	hash = table_hash(st.st_ino, &st.st_mtim, sizeof(st.st_mtim));
+	hash = hash_file(&st);
 	if (!depth)
 		return hash;
 	FOR_EACH_FILE (entry, directory, path, NULL) {
@@ -34,9 +41,29 @@ static uint64_t hash_directory(const char *path, int depth)
 	return hash;
 }
 
+static bool is_only_formatted(const struct disk *disk)
+{
+	return disk->home && disk->node.id >= 0 && !disk_has_records(disk) &&
+	       !disk->folders.count && !disk->folders.watermarks.count && !disk->last_aside;
+}
+
+/* Kafka exits if it finds no quorum for a minute. It leaves files and epochs, but only a format writes this. */
+static uint64_t hash_properties(const struct disk *disk)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/" PROPERTIES_FILE, disk->home);
+	return stat(path, &st) < 0 ? 0 : hash_file(&st);
+}
+
 static uint64_t hash_disk(const struct disk *disk)
 {
-	const int64_t facts[] = { disk->node.id, disk->node.leader_epoch, disk->info.end_offset };
+	const bool is_new = is_only_formatted(disk);
+	const int64_t facts[] = { disk->node.id,
+		                  is_new ? (int64_t)disk->info.checkpoints
+		                         : disk->node.leader_epoch,
+		                  is_new ? -1 : disk->info.end_offset };
 	uint64_t hash = table_hash(table_hash(0, facts, sizeof(facts)), disk->info.directory_id,
 	                           strlen(disk->info.directory_id));
 
@@ -45,16 +72,18 @@ static uint64_t hash_disk(const struct disk *disk)
 	/* The files of an archive are new each time that it is unpacked. */
 	if (disk->is_packed)
 		return hash;
+	if (is_new)
+		return hash + hash_properties(disk);
 	return hash + (disk_is_empty(disk) ? hash_directory(disk->info.address, EMPTY_DEPTH)
 	                                   : hash_directory(disk->home, 0));
 }
 
 /* The day counts too, since a machine image can bring the very same volume back. */
-struct acceptance acceptance_of(const struct quorum *q, int64_t now)
+struct acceptance acceptance_of(const struct quorum *q, uint64_t scope, int64_t now)
 {
 	const int64_t day = now / DAY;
 	struct acceptance acceptance;
-	uint64_t hash = 0;
+	uint64_t hash = scope;
 
 	FOR_EACH_DISK (disk, q->disks)
 		hash += hash_disk(disk);
@@ -63,8 +92,8 @@ struct acceptance acceptance_of(const struct quorum *q, int64_t now)
 	return acceptance;
 }
 
-bool acceptance_is_among(const struct quorum *q, const char *codes, int64_t now)
+bool acceptance_is_among(const struct quorum *q, uint64_t scope, const char *codes, int64_t now)
 {
-	return codes && (strstr(codes, acceptance_of(q, now).code) ||
-	                 strstr(codes, acceptance_of(q, now - DAY).code));
+	return codes && (strstr(codes, acceptance_of(q, scope, now).code) ||
+	                 strstr(codes, acceptance_of(q, scope, now - DAY).code));
 }

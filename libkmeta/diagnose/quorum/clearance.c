@@ -8,14 +8,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cluster/state/health.h"
+#include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 #include "diagnose/node/guard.h"
+#include "diagnose/quorum/acceptance.h"
 
 #define REASON(why, ...) finding_set(why, KMETA_NOT_CHECKED, __VA_ARGS__)
 
 /* ---- which node, and which cluster ---- */
+
+bool quorum_has_clean_shutdown_file(const struct quorum *q)
+{
+	FOR_EACH_DISK (disk, q->disks)
+		if (disk->folders.was_shut_down)
+			return true;
+	return false;
+}
 
 static const struct config *config_of(const struct quorum *q)
 {
@@ -68,7 +79,7 @@ static bool is_configured_quorum(const struct config *config, struct kmeta_bytes
 	return true;
 }
 
-bool clearance_is_possible(const struct quorum *q, const char *addresses, struct kmeta_finding *why)
+static bool can_be_cleared(const struct quorum *q, const char *addresses, struct kmeta_finding *why)
 {
 	const struct folder *incomplete = quorum_find_lost_segments(q, NULL);
 
@@ -89,124 +100,253 @@ bool clearance_is_possible(const struct quorum *q, const char *addresses, struct
 	return false;
 }
 
+/* The only voter has no quorum to ask, and a controller has no replicas to lose. */
+static bool can_be_compared(const struct quorum *q, struct kmeta_finding *why)
+{
+	if (quorum_is_only_voter(q) || q->asked->verifying.roles == 1u << KMETA_AS_CONTROLLER)
+		return false;
+	if (!q->state)
+		REASON(why, "this node has no metadata log");
+	return q->state;
+}
+
+/* An unformatted volume has no cluster ID, so no leader proves that its cluster exists. */
+bool clearance_begin(struct clearance *c, const struct quorum *q, const char *addresses)
+{
+	c->is_needed = c->shows_loss;
+	c->is_accepted = c->is_needed && acceptance_is_among(q, 0, c->codes, c->now);
+	if (!addresses || (c->is_accepted && !clearance_cluster(q)))
+		return false;
+	return c->is_needed ? can_be_cleared(q, addresses, &c->why) : can_be_compared(q, &c->why);
+}
+
+/* ---- brokers ---- */
+
+struct registration {
+	int64_t epoch; /* -1: there is none, or it cannot be decoded */
+	bool is_fenced, is_shutting_down;
+	bool has_directory; /* the one that was asked for is online */
+};
+
+/* "state" and "directory" may be NULL. One that cannot be decoded is not fenced, and has no directory. */
+static struct registration registration_of(const struct kmeta_image *state, int32_t broker,
+                                           const uint8_t *directory)
+{
+	const struct item *item = state ? image_node(state, KMETA_BROKER, broker) : NULL;
+	struct registration r = { .epoch = -1, .is_fenced = !item };
+	struct kmeta_finding ignored;
+	struct kmeta_fields fields = { 0 };
+
+	if (item && item_decode(item, &fields, &ignored) == KMETA_OK)
+		r = (struct registration){ fields_integer(&fields, "brokerEpoch", -1),
+			                   fields_integer(&fields, "fenced", 1),
+			                   fields_integer(&fields, "inControlledShutdown", 0),
+			                   health_has_directory(fields_bytes(&fields, "logDirs"),
+			                                        directory) };
+	kmeta_fields_release(&fields);
+	return r;
+}
+
+/* One look at the quorum's state. */
+struct comparison {
+	const struct quorum *q;
+	const struct kmeta_image *live;
+	int32_t node;
+	struct registration own, current; /* in the node's log, and in the quorum's */
+	bool was_shut_down;
+	struct byte_set accepted; /* the partitions that a code for the disks alone covers */
+};
+
+/* ---- old copies ---- */
+
+static bool has_registered_since(const struct comparison *m)
+{
+	return m->q->state && m->current.epoch > m->own.epoch;
+}
+
+/* Only a broker that has caught up with its registration can enter a controlled shutdown. */
+static bool has_missed_shutdown(const struct comparison *m)
+{
+	return m->current.is_shutting_down &&
+	       (has_registered_since(m) || (m->current.epoch == m->own.epoch &&
+	                                    !m->own.is_shutting_down && !m->was_shut_down));
+}
+
+/*
+ * A broker that dies in its start leaves a later registration too. Its fencing raises a leader epoch
+ * once, whereas a run as leader takes an election and another fencing.
+ */
+static bool may_be_outdated(const struct comparison *m, const struct partition *p)
+{
+	const struct topic *topic;
+	const struct partition *known;
+
+	if (has_missed_shutdown(m))
+		return true;
+	if (!has_registered_since(m) || !replica_may_lead(p, m->node))
+		return false;
+	topic = image_topic(m->q->state, p->topic->id);
+	known = topic ? image_partition(m->q->state, topic, p->id) : NULL;
+	return (int64_t)p->leader_epoch - (known ? known->leader_epoch : -1) >= 2;
+}
+
+/* ---- who leads ---- */
+
+static bool has_other_leader(const struct comparison *m, const struct partition *p)
+{
+	const struct registration leader = registration_of(m->live, p->leader, NULL);
+
+	return p->leader != m->node && leader.epoch >= 0 && !leader.is_fenced;
+}
+
+/* True if an unclean election would take this replica. */
+static bool is_live_replica(const struct comparison *m, const struct partition *p, int32_t broker)
+{
+	struct partition_room room;
+	const uint8_t *directory;
+	struct registration r;
+
+	if (!partition_finds_replica(p, broker, &room, &directory))
+		return false;
+	r = registration_of(m->live, broker, directory);
+	return !r.is_fenced && !r.is_shutting_down && r.has_directory;
+}
+
+/*
+ * Kafka drops a broker from the ELR when it registers after an unclean stop, and elects the last known
+ * leader once the ELR is empty. The controller's server.properties may allow unclean elections, which
+ * no log shows: only a live replica that does not lead proves that they are off.
+ */
+static bool cannot_be_elected(const struct comparison *m, const struct partition *p)
+{
+	const struct kmeta_bytes brokers = partition_numbers(p, PARTITION_REPLICAS);
+	bool has_live = false, awaits_other = false;
+
+	if (partition_lists(p, PARTITION_ISR, m->node) ||
+	    partition_lists(p, PARTITION_LAST_KNOWN_ELR, m->node) ||
+	    (m->was_shut_down && partition_lists(p, PARTITION_ELR, m->node)) ||
+	    topic_elects_unclean(m->live, m->q->asked->configs, topic_name(p->topic)))
+		return false;
+	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
+		const int32_t broker = wire_at32(brokers, at);
+
+		has_live |= broker != m->node && is_live_replica(m, p, broker);
+		awaits_other |= broker != m->node && replica_may_lead(p, broker);
+	}
+	return has_live && awaits_other;
+}
+
 /* ---- the partitions ---- */
 
 struct dependents {
 	size_t count;
 	struct kmeta_bytes topic; /* of the first */
 	int32_t partition;
+	uint64_t hash;
+	bool has_unaccepted;
 };
 
-static void add_dependent(struct dependents *d, struct kmeta_bytes topic, int32_t partition)
+static uint64_t hash_partition(struct kmeta_bytes topic, int32_t partition)
 {
-	if (!d->count++)
-		*d = (struct dependents){ 1, topic, partition };
+	return table_hash(table_hash(0, &partition, sizeof(partition)), topic.data, topic.size);
 }
 
-/* "if_unknown" is the answer for a registration that cannot be decoded. */
-static bool is_unfenced(const struct kmeta_image *live, int32_t broker, bool if_unknown)
+static void add_dependent(const struct comparison *m, struct dependents *d,
+                          struct kmeta_bytes topic, int32_t partition)
 {
-	const struct item *item = image_node(live, KMETA_BROKER, broker);
-	struct kmeta_finding ignored;
-	struct kmeta_fields fields = { 0 };
-	const bool is = item && (item_decode(item, &fields, &ignored) == KMETA_OK
-	                                 ? !fields_integer(&fields, "fenced", 1)
-	                                 : if_unknown);
+	const uint64_t hash = hash_partition(topic, partition);
 
-	kmeta_fields_release(&fields);
-	return is;
+	if (!d->count++) {
+		d->topic = topic;
+		d->partition = partition;
+	}
+	d->hash += hash;
+	d->has_unaccepted |= !byte_set_has(&m->accepted, bytes_at(&hash, sizeof(hash)));
 }
 
-static bool has_other_leader(const struct kmeta_image *live, const struct partition *p,
-                             int32_t node)
+/* A refusal without the quorum names these in its findings. An empty node has none. */
+static void accept_named_partitions(struct comparison *m)
 {
-	return p->leader != node && is_unfenced(live, p->leader, false);
+	const struct replicas *r = &m->q->replicas;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		const struct replica *at = replica_at(r, n);
+		const uint64_t hash = hash_partition(at->topic, at->partition);
+
+		if (at->code != KMETA_SOUND)
+			byte_set_add(&m->accepted, bytes_at(&hash, sizeof(hash)));
+	}
 }
 
 /* No other disk can have the unflushed records of an only replica. */
-static bool may_lack_records(const struct quorum *q, const struct partition *p, int32_t node)
+static bool may_lack_records(const struct comparison *m, const struct partition *p)
 {
-	const struct objection own = guard_look(&q->replicas, q->disks, p, node);
+	const struct objection own = guard_look(&m->q->replicas, m->q->disks, p, m->node);
 
 	return !own.folder ||
 	       (folders_show_loss(&own.disk->folders, own.folder) &&
 	        (p->counts[PARTITION_REPLICAS] > 1 || !folder_has_all_flushed(own.folder)));
 }
 
-/* False: out of memory. */
-static bool find_lacking(const struct quorum *q, const struct kmeta_image *live, int32_t node,
-                         struct dependents *d)
-{
-	size_t count;
-	const struct topic **topics = walk_topics(live, &count);
-
-	if (!topics)
-		return false;
-	for (size_t n = 0; n < count; n++)
-		FOR_EACH_PARTITION (p, topics[n])
-			if (partition_lists(p, PARTITION_REPLICAS, node) &&
-			    may_lack_records(q, p, node) && !has_other_leader(live, p, node))
-				add_dependent(d, topic_name(p->topic), p->id);
-	free(topics);
-	return true;
-}
-
 /* Kafka makes an empty folder beside a stray, and resets the watermark that would show the loss. */
-static bool is_replaced_by_empty(const struct quorum *q, const struct partition *p, int32_t node)
+static bool is_replaced_by_empty(const struct comparison *m, const struct partition *p)
 {
-	const struct folder *own = guard_look(&q->replicas, q->disks, p, node).folder;
+	const struct folder *own = guard_look(&m->q->replicas, m->q->disks, p, m->node).folder;
 
 	return own && !folder_has_records(own);
 }
 
 /* A quorum that has forgotten the broker may have lost the topic too, and not deleted it. */
-static bool may_drop_only_copy(const struct quorum *q, const struct kmeta_image *live,
-                               const struct folder *folder, int32_t node)
+static bool may_drop_only_copy(const struct comparison *m, const struct folder *folder)
 {
-	const struct topic *topic = folder->has_id ? image_topic(live, folder->topic_id)
-	                                           : image_topic_named(live, folder->parts.topic);
+	const struct topic *topic = folder->has_id
+	                                    ? image_topic(m->live, folder->topic_id)
+	                                    : image_topic_named(m->live, folder->parts.topic);
 	const struct partition *p =
-		topic ? image_partition(live, topic, folder->parts.partition) : NULL;
+		topic ? image_partition(m->live, topic, folder->parts.partition) : NULL;
 	const bool is_stray = folder->parts.suffix == KMETA_STRAY_MARKED;
 
 	if (!folder_has_records(folder))
 		return false;
 	if (!p)
-		return !is_stray && !image_node(live, KMETA_BROKER, node);
-	return !has_other_leader(live, p, node) &&
-	       (partition_lists(p, PARTITION_REPLICAS, node) ? is_replaced_by_empty(q, p, node)
-	                                                     : !is_stray);
+		return !is_stray && !image_node(m->live, KMETA_BROKER, m->node);
+	return !has_other_leader(m, p) &&
+	       (partition_lists(p, PARTITION_REPLICAS, m->node) ? is_replaced_by_empty(m, p)
+	                                                        : !is_stray);
 }
 
-static enum clearance judge_partitions(const struct quorum *q, const struct kmeta_image *live,
-                                       int32_t node, struct kmeta_finding *why)
+/* False: out of memory. */
+static bool find_dependents(const struct comparison *m, bool shows_loss, struct dependents *only,
+                            struct dependents *others)
 {
-	struct dependents d = { 0 };
-	char more[sizeof(" and 18446744073709551615 more")] = "";
+	size_t count;
+	const struct topic **topics = walk_topics(m->live, &count);
 
-	if (!find_lacking(q, live, node, &d)) {
-		finding_memory(why);
-		return CLEARANCE_REFUSED;
-	}
-	FOR_EACH_DISK (disk, q->disks)
+	if (!topics)
+		return false;
+	for (size_t n = 0; n < count; n++)
+		FOR_EACH_PARTITION (p, topics[n])
+			if (partition_lists(p, PARTITION_REPLICAS, m->node) &&
+			    ((shows_loss && may_lack_records(m, p)) || may_be_outdated(m, p)) &&
+			    !has_other_leader(m, p) && !cannot_be_elected(m, p))
+				add_dependent(m, p->counts[PARTITION_REPLICAS] > 1 ? others : only,
+				              topic_name(p->topic), p->id);
+	free(topics);
+	FOR_EACH_DISK (disk, m->q->disks)
 		FOR_EACH_IN (const struct folder, folder, &disk->folders)
-			if (may_drop_only_copy(q, live, folder, node))
-				add_dependent(&d, folder->parts.topic, folder->parts.partition);
-	if (!d.count)
-		return CLEARANCE_GIVEN;
-	if (d.count > 1)
-		snprintf(more, sizeof(more), " and %zu more", d.count - 1);
-	REASON(why, "no other live broker leads %.*s-%d%s", BYTES_ARGS(d.topic), d.partition, more);
-	return CLEARANCE_NOT_YET;
+			if (shows_loss && may_drop_only_copy(m, folder))
+				add_dependent(m, others, folder->parts.topic,
+				              folder->parts.partition);
+	return true;
 }
 
 /* ---- the quorum ---- */
 
 /* A later leader drops only what was never committed, but the same one has all that it ever sent. */
-static bool is_behind_node(const struct quorum *q, const struct kmeta_image *live)
+static bool is_behind_node(const struct comparison *m)
 {
-	const struct kmeta_info *own = quorum_newest_log(q);
-	const struct kmeta_moment end = kmeta_image_moment(live);
+	const struct kmeta_info *own = quorum_newest_log(m->q);
+	const struct kmeta_moment end = kmeta_image_moment(m->live);
 
 	return own && own->end_offset > 0 &&
 	       (end.epoch < own->last_epoch ||
@@ -214,49 +354,140 @@ static bool is_behind_node(const struct quorum *q, const struct kmeta_image *liv
 }
 
 /* Its start script may format it with --standalone. */
-static bool may_start_second_quorum(const struct quorum *q, const struct kmeta_image *live)
+static bool may_start_second_quorum(const struct comparison *m)
 {
-	return kmeta_image_quorum(live).kraft_version > 0 && !quorum_newest_log(q) &&
-	       q->asked->verifying.roles != 1u << KMETA_AS_BROKER && quorum_find_empty_directory(q);
+	return kmeta_image_quorum(m->live).kraft_version > 0 && !quorum_newest_log(m->q) &&
+	       m->q->asked->verifying.roles != 1u << KMETA_AS_BROKER &&
+	       quorum_find_empty_directory(m->q);
 }
 
-static enum clearance judge_live_state(const struct quorum *q, const struct kmeta_image *live,
-                                       int32_t leader, struct kmeta_finding *why)
+/* ---- objections, and the codes for them ---- */
+
+/*
+ * A refusal names the first objection that stands. Its code covers that one and those before it, so one
+ * code is always enough, and any later objection is left to the quorum.
+ */
+static void raise_objection(struct clearance *c, const struct quorum *q, uint64_t *scope,
+                            uint64_t hash, enum clearance_answer answer, const char *reason)
+{
+	*scope = table_hash(*scope + answer, &hash, sizeof(hash));
+	if (acceptance_is_among(q, *scope, c->codes, c->now)) {
+		c->answer = CLEARANCE_GIVEN;
+		c->is_accepted = true;
+	} else if (c->answer == CLEARANCE_GIVEN && reason) {
+		c->answer = answer;
+		c->scope = *scope;
+		REASON(&c->why, "%s", reason);
+	}
+}
+
+static void object_to_quorum(struct clearance *c, const struct comparison *m, uint64_t *scope,
+                             int32_t leader)
+{
+	const char *const reason =
+		leader < 0          ? "its leader is unknown"
+		: leader == m->node ? "its leader has this node's ID"
+		: may_start_second_quorum(m)
+			? "a controller of a dynamic quorum must be formatted before this check"
+			: NULL;
+
+	if (reason)
+		raise_objection(c, m->q, scope, hash_partition(bytes_of(reason), 0),
+		                CLEARANCE_REFUSED, reason);
+	else if (is_behind_node(m))
+		raise_objection(c, m->q, scope, 0, CLEARANCE_NOT_YET,
+		                "its log ends before that of this node");
+}
+
+static void object_to_partitions(struct clearance *c, const struct quorum *q, uint64_t *scope,
+                                 const struct dependents *d, enum clearance_answer answer)
+{
+	char more[sizeof(" and 18446744073709551615 more")] = "", reason[sizeof(c->why.message)];
+
+	if (!d->count)
+		return;
+	if (d->count > 1)
+		snprintf(more, sizeof(more), " and %zu more", d->count - 1);
+	snprintf(reason, sizeof(reason), "%s %.*s-%d%s",
+	         answer == CLEARANCE_ONLY_REPLICAS ? "this broker had the only replica of"
+	                                           : "no other live broker leads",
+	         BYTES_ARGS(d->topic), d->partition, more);
+	c->is_accepted |= !d->has_unaccepted;
+	raise_objection(c, q, scope, d->hash, answer, d->has_unaccepted ? reason : NULL);
+}
+
+/* Until the broker is fenced, the state does not show who will lead in its place. */
+static void judge_live_state(struct clearance *c, const struct comparison *m, int32_t leader)
+{
+	struct dependents only = { 0 }, others = { 0 };
+	uint64_t scope = 0;
+
+	if (m->accepted.failed || !find_dependents(m, c->shows_loss, &only, &others)) {
+		finding_memory(&c->why);
+		clearance_miss(c, m->q, true);
+		return;
+	}
+	c->answer = CLEARANCE_GIVEN;
+	c->is_accepted = false;
+	c->is_needed |=
+		only.count || others.count || (has_registered_since(m) && !m->current.is_fenced);
+	if (!c->is_needed)
+		return;
+	object_to_quorum(c, m, &scope, leader);
+	object_to_partitions(c, m->q, &scope, &only, CLEARANCE_ONLY_REPLICAS);
+	if (m->current.is_fenced) {
+		object_to_partitions(c, m->q, &scope, &others, CLEARANCE_NOT_YET);
+	} else if (c->answer == CLEARANCE_GIVEN) {
+		c->answer = CLEARANCE_NOT_YET;
+		c->scope = NO_CODE;
+		REASON(&c->why, "broker %d is not fenced yet", m->node);
+	}
+}
+
+static void compare_with(struct clearance *c, const struct quorum *q,
+                         const struct kmeta_image *live, int32_t leader)
 {
 	const int32_t node = stopped_node(q);
+	struct comparison m = { .q = q,
+		                .live = live,
+		                .node = node,
+		                .own = registration_of(q->state, node, NULL),
+		                .current = registration_of(live, node, NULL),
+		                .was_shut_down = quorum_has_clean_shutdown_file(q) };
 
-	if (leader < 0 || leader == node) {
-		REASON(why, leader < 0 ? "its leader is unknown" : "its leader has this node's ID");
-		return CLEARANCE_REFUSED;
-	}
-	if (may_start_second_quorum(q, live)) {
-		REASON(why, "a controller of a dynamic quorum must be formatted before this check");
-		return CLEARANCE_REFUSED;
-	}
-	if (is_behind_node(q, live))
-		REASON(why, "its log ends before that of this node");
-	else if (is_unfenced(live, node, true))
-		REASON(why, "broker %d is not fenced yet", node);
-	else
-		return judge_partitions(q, live, node, why);
-	return CLEARANCE_NOT_YET;
+	if (c->shows_loss && acceptance_is_among(q, 0, c->codes, c->now))
+		accept_named_partitions(&m);
+	judge_live_state(c, &m, leader);
+	byte_set_release(&m.accepted);
 }
 
-enum clearance clearance_judge(const struct quorum *q, const char *copy, struct kmeta_finding *why)
+/* A leader proves that the cluster is not new, so the code for the disks alone does not stand in for its state. */
+void clearance_miss(struct clearance *c, const struct quorum *q, bool has_leader)
+{
+	c->answer = has_leader ? CLEARANCE_UNREAD : CLEARANCE_NO_LEADER;
+	if (!has_leader)
+		return;
+	c->scope = CLEARANCE_UNREAD;
+	c->is_accepted = c->is_needed && acceptance_is_among(q, c->scope, c->codes, c->now);
+	if (c->is_accepted)
+		c->answer = CLEARANCE_GIVEN;
+}
+
+void clearance_judge(struct clearance *c, const struct quorum *q, const char *copy)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .strict = true,
 		                                    .dialect = q->asked->verifying.dialect,
 		                                    .walk_flags = KMETA_WALK_NEWEST };
-	enum clearance clearance = CLEARANCE_NOT_YET;
 	struct kmeta_image *live = NULL;
 	struct disk *disk = NULL;
 
-	if (disk_open(&disk, copy, why) == KMETA_OK &&
+	if (disk_open(&disk, copy, &c->why) == KMETA_OK &&
 	    kmeta_image_load(&live, copy, (struct kmeta_point){ .kind = KMETA_POINT_END }, &options,
-	                     why) == KMETA_OK)
-		clearance = judge_live_state(q, live, disk->backup_leader, why);
+	                     &c->why) == KMETA_OK)
+		compare_with(c, q, live, disk->backup_leader);
+	else
+		clearance_miss(c, q, true);
 	kmeta_image_free(live);
 	disk_free(disk);
-	return clearance;
 }

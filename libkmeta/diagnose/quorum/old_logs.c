@@ -105,16 +105,18 @@ struct seen_line disk_seen_line(const struct disk *disk)
 	return line;
 }
 
-/* The first line of the mark describes its own directory, and the others the recovery's inputs. */
-static bool is_marked_in(const struct disk *installed, const struct disk *disk)
+/*
+ * The first line of the mark describes its own directory, and the others the recovery's inputs.
+ * "wanted" NULL: the first line is enough.
+ */
+static bool has_mark(const struct disk *installed, const char *wanted)
 {
 	const struct folder_sizes sizes = folders_sizes(&installed->folders);
-	const struct seen_line seen = disk_seen_line(disk);
 	struct kmeta_finding ignored; /* then the script has not run */
 	struct side_text mark = { 0 };
 	struct kmeta_bytes left, line;
 	char path[PATH_MAX], expected[64];
-	bool is_current, is_listed = disk == installed;
+	bool is_current, is_listed = !wanted;
 
 	if (!installed->last_aside)
 		return false;
@@ -126,7 +128,7 @@ static bool is_marked_in(const struct disk *installed, const struct disk *disk)
 	left = bytes_at(mark.at, mark.size);
 	is_current = is_current && side_text_line(&left, &line) && bytes_are(line, expected);
 	while (is_current && !is_listed && side_text_line(&left, &line))
-		is_listed = bytes_are(line, seen.at);
+		is_listed = bytes_are(line, wanted);
 	side_text_release(&mark);
 	return is_current && is_listed;
 }
@@ -134,7 +136,8 @@ static bool is_marked_in(const struct disk *installed, const struct disk *disk)
 bool quorum_is_just_recovered(const struct quorum *q, const struct disk *disk)
 {
 	FOR_EACH_DISK (installed, q->disks)
-		if (is_marked_in(installed, disk))
+		if (has_mark(installed, installed == disk ? NULL : disk_seen_line(disk).at) &&
+		    !has_mark(installed, "unread"))
 			return true;
 	return false;
 }
@@ -166,7 +169,7 @@ static void judge_old_logs(struct quorum *q, const struct disk *disk, struct sta
                            bool can_fetch)
 {
 	const bool is_recovered =
-		is_marked_in(disk, disk) && configured_others(q, disk) != NO_OTHER_VOTES;
+		has_mark(disk, NULL) && configured_others(q, disk) != NO_OTHER_VOTES;
 	const struct old_log log = newest_old_log(q, disk, is_recovered);
 
 	if (log.name && log.others != OTHERS_VOTE) {

@@ -3,7 +3,7 @@
 #ifndef KMETA_QUORUM_READINESS_H
 #define KMETA_QUORUM_READINESS_H
 
-#include "diagnose/quorum/quorum.h"
+#include "diagnose/quorum/clearance.h"
 
 /* The first that applies to any of the directories counts. */
 enum readiness {
@@ -27,6 +27,7 @@ enum readiness {
 	UNREADY_EMPTY,
 	UNREADY_LOST_RECORDS,
 	UNREADY_DELETES,
+	UNREADY_OLD_COPY, /* only the quorum shows it */
 	READY
 };
 
@@ -47,8 +48,9 @@ enum readiness readiness_judge(struct quorum *q, bool accepts_unknown);
 /* True if only a loss keeps the node from starting, which the quorum or a person can answer for. */
 bool readiness_is_open(const struct quorum *q, bool accepts_unknown);
 
-/* Replaces the headline of such a node once one of them has. */
-void readiness_say_cleared(struct quorum *q, bool is_accepted);
+/* Revises the readiness and the headline of such a node, or of a ready one, by what they have answered. */
+enum readiness readiness_revise(struct quorum *q, enum readiness readiness,
+                                const struct clearance *c);
 
 /* True if a finding of this standing forbids the start. */
 bool readiness_is_blocked_by(const struct standing *s, const struct kmeta_finding *finding);

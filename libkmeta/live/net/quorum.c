@@ -347,7 +347,7 @@ static bool gives_up(const struct quorum *q)
 {
 	if (q->options.endless && q->ever_led)
 		return false;
-	if (!q->ever_connected && q->rounds >= DEAD_ROUNDS)
+	if (!q->ever_connected && !q->awaits_servers && q->rounds >= DEAD_ROUNDS)
 		return true;
 	return clock_steady() - q->failing_since >= q->options.timeout;
 }

@@ -31,6 +31,7 @@ struct quorum {
 	bool ever_led;         /* a leader has answered */
 	bool ever_connected;   /* to a Kafka server */
 	bool ever_admitted;    /* a controller has accepted the login and the permission */
+	bool awaits_servers;   /* until the timeout, even if none listens */
 	bool asks_all;         /* one controller's refusal does not end the search */
 	int64_t failing_since; /* 0: it works */
 	unsigned rounds;
@@ -104,6 +105,17 @@ enum outcome quorum_ask_follower(struct quorum *q, struct kmeta_finding *why);
 static inline const struct endpoints *quorum_endpoints(const struct kmeta_quorum *quorum)
 {
 	return &((const struct quorum *)quorum)->endpoints;
+}
+
+static inline bool quorum_has_met_leader(const struct kmeta_quorum *quorum)
+{
+	return ((const struct quorum *)quorum)->ever_led;
+}
+
+/* For a caller that starts together with the servers, so that a closed port is no mistake. */
+static inline void quorum_await_servers(struct kmeta_quorum *quorum)
+{
+	((struct quorum *)quorum)->awaits_servers = true;
 }
 
 /* ---- quorum_start.c ---- */

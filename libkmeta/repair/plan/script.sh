@@ -314,9 +314,13 @@ An empty replica may become leader, and the others then delete their records." "
     $(say_call_for_lost_disks)"
 }
 
+is_accepted_unread() {
+	is_among "$1" "$(printf %s "${ACCEPT_UNREAD-}" | tr , ' ')"
+}
+
 # Only kmeta can tell whether such a directory is ahead, or has lost records. Even an empty one changes who may lead.
 refuse_unread_directory() {
-	! was_read && ! is_among "$owner" "$(printf %s "${ACCEPT_UNREAD-}" | tr , ' ')" || return 0
+	! was_read && ! is_accepted_unread "$owner" || return 0
 	has_records || is_among "$owner" "$WITH_DISKS" || return 0
 	command="${accepted}ACCEPT_UNREAD=$owner sh $installer \"\${DIR:?}\""
 	# A recovery by hand has no install script.
@@ -591,6 +595,7 @@ finish() {
 	[ -e "$aside/done" ] && return
 	echo "$(log_bytes "$DIR") $(partition_sizes "$DIR")" >"$aside/finishing"
 	[ -z "$RECOVERS" ] || { cat "$aside/finishing" && list_seen_directories; } >"$aside/recovered"
+	[ -z "$RECOVERS" ] || ! is_accepted_unread "$(node_id)" || echo unread >>"$aside/recovered"
 	mv "$aside/finishing" "$aside/done"
 }
 

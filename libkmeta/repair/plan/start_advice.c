@@ -2,14 +2,15 @@
 /* start_advice.c: the steps for a node that may not start. */
 #include "repair/plan/start_advice.h"
 
-#include "core/base/clock.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
 #include "core/print/json_writer.h"
+#include "core/record/decode.h"
 #include "diagnose/quorum/acceptance.h"
 #include "repair/plan/advice.h"
 #include "repair/plan/cure_faults.h"
+#include "repair/rewrite/entities.h"
 
 static const struct {
 	enum plan_kind kind;
@@ -69,6 +70,19 @@ static void advise_unready(struct plan *p, const struct quorum *q, enum readines
 	}
 }
 
+/* A unit keeps its options through an upgrade of Kafka. */
+static void advise_fault(struct plan *p, struct quorum *q)
+{
+	const char *const release = q->asked->verifying.release;
+
+	plan_advise(p, q);
+	if (release && p->count && plan_last(p)->kind == DO_CHANGE_RELEASE)
+		buffer_format(
+			&plan_last(p)->text,
+			". If this node no longer runs Kafka %s, remove --release from this check",
+			release);
+}
+
 /* ---- the ways on after a loss ---- */
 
 static void advise_asking(struct plan *p, const struct quorum *q)
@@ -80,25 +94,141 @@ static void advise_asking(struct plan *p, const struct quorum *q)
 			"It passes once the quorum has a leader, and other brokers lead all partitions that this node lacks");
 }
 
+/* A host that has kept running may have the only complete copy, in its page cache. */
 static void advise_comparing(struct plan *p)
 {
 	plan_add(
 		p, DO_NAME_MORE, -1,
-		"if the cluster cannot run without this node, stop all nodes, and run kmeta on all nodes' log directories. "
-		"It says whether a start loses records, and prints a recovery that elects the most complete replicas");
+		"if the cluster cannot run without this node, stop Kafka everywhere, and run kmeta on all nodes' log directories. "
+		"Keep the hosts up, since one that has kept running may have the only complete copy in memory. "
+		"kmeta says whether a start loses records, and prints a recovery that elects the most complete replicas");
 }
 
-static void advise_accepting(struct plan *p, const struct quorum *q, enum readiness readiness)
-{
-	const struct acceptance acceptance = acceptance_of(q, clock_now());
+/* ---- a start without a quorum ---- */
 
-	plan_add(p, DO_ACCEPT_START, -1,
-	         "if %s, or you accept the loss, add --accept-start=%s to this check. "
-	         "The code is valid only for these disks as they are now, and for at least a day",
-	         readiness == UNREADY_EMPTY ? "this is the first start of a new cluster"
-	                                    : "kmeta finds no risk on all nodes",
-	         acceptance.code);
+/* False: the partition has no other member of the ISR. */
+static bool add_in_sync(const struct kmeta_image *state, const struct replica *replica,
+                        struct node_set *brokers)
+{
+	const struct topic *topic = image_topic(state, replica->topic_id);
+	const struct partition *p =
+		topic ? image_partition(state, topic, replica->partition) : NULL;
+	const struct kmeta_bytes isr =
+		p ? partition_numbers(p, PARTITION_ISR) : (struct kmeta_bytes){ 0 };
+	bool has_other = false;
+
+	for (size_t at = 0; at < isr.size / sizeof(int32_t); at++)
+		if (wire_at32(isr, at) != replica->disk->node.id) {
+			node_set_insert(brokers, wire_at32(isr, at));
+			has_other = true;
+		}
+	return has_other;
+}
+
+/*
+ * Finds the brokers on which a safe start depends. False: none makes it safe. Only with ELR does Kafka
+ * take a broker out of the ISR when it registers after an unclean stop, and so let another one lead.
+ */
+static bool find_keepers(const struct quorum *q, struct node_set *brokers)
+{
+	const struct replicas *r = &q->replicas;
+
+	if (!q->state || !entities_have_feature(q->state, ELR_FEATURE) || quorum_is_only_voter(q) ||
+	    quorum_find_lost_segments(q, NULL) || quorum_has_clean_shutdown_file(q))
+		return false;
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		const struct replica *at = replica_at(r, n);
+		const bool is_unflushed = at->verdict == FOLDER_UNFLUSHED;
+
+		if (is_unflushed && at->is_only_replica)
+			continue;
+		if (is_unflushed || replica_lacks_newest(at)
+		            ? !add_in_sync(q->state, at, brokers)
+		            : replica_has_error(at) || at->code == KMETA_LEFTOVER_PARTITION)
+			return false;
+	}
+	node_set_sort(brokers);
+	return node_set_count(brokers);
+}
+
+static void put_broker_host(struct kmeta_buffer *out, const struct kmeta_image *state,
+                            int32_t broker)
+{
+	enum { HOST = 3 }; /* after the array, its first element and that one's name */
+	const struct item *item = image_node(state, KMETA_BROKER, broker);
+	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding ignored; /* then the ID has to do */
+	const struct kmeta_field *endpoints =
+		item && item_decode(item, &fields, &ignored) == KMETA_OK
+			? kmeta_fields_find(&fields, "endPoints")
+			: NULL;
+
+	buffer_format(out, "broker %d", broker);
+	if (endpoints && endpoints->span > HOST && endpoints[HOST].value.bytes.size) {
+		buffer_text(out, " on ");
+		quote_terminal(out, endpoints[HOST].value.bytes);
+	}
+	kmeta_fields_release(&fields);
+}
+
+/* A controller that answers proves nothing: its host may have been restarted too. */
+static void say_when_safe(struct plan *p, const struct quorum *q)
+{
+	struct kmeta_buffer *out = &plan_last(p)->text;
+	struct node_set brokers = { 0 };
+	const size_t count = find_keepers(q, &brokers) ? node_set_count(&brokers) : 0;
+
+	for (size_t n = 0; n < count; n++) {
+		buffer_text(
+			out,
+			n ? ", "
+			  : ". The start is safe if each partition that lacks records has another ISR "
+			    "member whose host and Kafka process have kept running. Those members are ");
+		put_broker_host(out, q->state, node_set_ids(&brokers)[n]);
+	}
+	p->failed |= brokers.ids.failed;
+	node_set_release(&brokers);
+}
+
+/* ---- a person ---- */
+
+static bool is_lost_replica(const struct replica *replica, bool is_only)
+{
+	return replica_lacks_newest(replica) && replica->is_only_replica == is_only;
+}
+
+static size_t count_lost_replicas(const struct replicas *r, bool is_only)
+{
+	size_t count = 0;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		count += is_lost_replica(replica_at(r, n), is_only);
+	return count;
+}
+
+static void advise_accepting(struct plan *p, const struct quorum *q, enum readiness readiness,
+                             const struct clearance *c)
+{
+	const struct acceptance acceptance = acceptance_of(q, c->scope, c->now);
+	const bool has_leader = c->answer > CLEARANCE_NO_LEADER;
+
+	plan_add(
+		p, DO_ACCEPT_START, -1,
+		"if %syou accept the loss, add --accept-start=%s to this check. "
+		"The code covers only what this refusal names, for these disks as they are now, and "
+		"lasts at least a day",
+		c->answer == CLEARANCE_ONLY_REPLICAS ? ""
+		: readiness == UNREADY_EMPTY && !has_leader
+			? "this is the first start of a new cluster, or "
+			: "kmeta finds no risk on all nodes, or ",
+		acceptance.code);
 	member_text(&plan_last(p)->details, "code", acceptance.code);
+	if (!has_leader)
+		say_when_safe(p, q);
+	if (c->answer == CLEARANCE_ONLY_REPLICAS || count_lost_replicas(&q->replicas, true))
+		buffer_text(
+			&plan_last(p)->text,
+			". If a partition with one replica then has no leader, restart this broker once more");
 }
 
 static void advise_doubt(struct plan *p, const struct quorum *q, enum readiness readiness)
@@ -111,6 +241,11 @@ static void advise_doubt(struct plan *p, const struct quorum *q, enum readiness 
 			p, DO_NOTE, -1,
 			"if the cluster has other voters, do not start this node, since they can drop every topic. "
 			"Move its files away, and format it with --no-initial-controllers");
+	if (readiness == UNREADY_OLD_COPY)
+		plan_add(
+			p, DO_KEEP_STOPPED, -1,
+			"keep this broker stopped, and attach its current volumes if they still exist. "
+			"As leader, it would make the other replicas truncate the records that it lacks");
 	if (readiness == UNREADY_DELETES)
 		plan_add(p, DO_KEEP_STOPPED, -1,
 		         "back up the directories that are listed as leftover-partition");
@@ -129,20 +264,6 @@ static bool has_only_lost_replicas(const struct quorum *q)
 			    readiness_is_blocked_by(&q->standings[n], f))
 				return false;
 	return q->trouble == TROUBLE_PARTITIONS;
-}
-
-static bool is_lost_replica(const struct replica *replica, bool is_only)
-{
-	return replica_lacks_newest(replica) && replica->is_only_replica == is_only;
-}
-
-static size_t count_lost_replicas(const struct replicas *r, bool is_only)
-{
-	size_t count = 0;
-
-	for (size_t n = 0; n < r->count + r->missing_count; n++)
-		count += is_lost_replica(replica_at(r, n), is_only);
-	return count;
 }
 
 static void put_lost_partitions(struct kmeta_buffer *out, const struct replicas *r)
@@ -203,17 +324,24 @@ static void advise_lost_replicas(struct plan *p, const struct quorum *q)
 }
 
 void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness,
-                              bool is_open)
+                              const struct clearance *c)
 {
+	const bool is_open = c->is_needed;
+
 	if (readiness == READY)
 		return;
-	if (readiness >= UNREADY_SECOND_QUORUM) {
+	if (c->answer == CLEARANCE_ONLY_REPLICAS) {
+		plan_add(
+			p, DO_RESTORE_PARTITIONS, -1,
+			"attach the broker's current volumes or restore their files, and rerun the check with "
+			"all log directories. No other broker has the records of an only replica");
+	} else if (readiness >= UNREADY_SECOND_QUORUM) {
 		advise_doubt(p, q, readiness);
 	} else if (readiness == UNREADY_FAULT && is_open && has_only_lost_replicas(q)) {
 		advise_lost_replicas(p, q);
 	} else {
 		if (readiness == UNREADY_FAULT)
-			plan_advise(p, q);
+			advise_fault(p, q);
 		else
 			advise_unready(p, q, readiness);
 		if (is_open && !quorum_find_lost_segments(q, NULL))
@@ -221,6 +349,6 @@ void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness r
 				p, DO_NOTE, -1,
 				"instead, if the other nodes are running, add --ask-quorum=HOST:PORT,... to this check. It passes if nothing depends on this node. After a full stop, run kmeta on all nodes' log directories");
 	}
-	if (is_open)
-		advise_accepting(p, q, readiness);
+	if (is_open && c->scope != NO_CODE)
+		advise_accepting(p, q, readiness, c);
 }

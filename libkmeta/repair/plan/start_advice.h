@@ -6,8 +6,8 @@
 #include "diagnose/quorum/readiness.h"
 #include "repair/plan/advice.h"
 
-/* Adds no step if the node is ready. "is_open" is the answer of readiness_is_open(). */
+/* Adds no step if the node is ready. */
 void plan_advise_before_start(struct plan *p, struct quorum *q, enum readiness readiness,
-                              bool is_open);
+                              const struct clearance *c);
 
 #endif
