@@ -392,7 +392,7 @@ LED_BY_3 = made.partition_change(TOPIC, 0, isr=[3], leader=3)
     ([], [*STOPPED, LED_BY_3], False, 0),
     ([], REGISTERED, False, 0),
     ([], [*REGISTERED, LED_BY_3, made.partition_without_isr(TOPIC, 0, [3], [3]), made.fence(3)], False, 0),
-    ([], [*REGISTERED, *LED_AGAIN], True, 1),
+    (STOPPED[1:], [*REGISTERED, *LED_AGAIN], True, 1),
     ([], [*REGISTERED, made.controlled_shutdown(2, 40)], True, 1),
     ([], [made.broker(2, False, DISK, incarnation=8, epoch=40)], False, 1),
     ([], [*REGISTERED, *LED_AGAIN, LED_BY_3], True, 0)],
