@@ -34,8 +34,6 @@ PLACEHOLDERS = ('cp -r $FULL/node-* . && cp -r node-1 DIR && cp DIR/*/*0-0000000
                 'cp DIR/*/*2.checkpoint B.checkpoint && cp testdata/outputs/4.3.txt server.log')
 PRELUDES = {
     'help.md': PLACEHOLDERS,
-    'kmeta-diff.1': 'DIR=testdata/nodes/two-disks/data && cp $DIR/*/*040-*.checkpoint A.checkpoint && '
-                    'cp $DIR/*/*075-*.checkpoint B.checkpoint',
     'kmeta-image.1': 'cp $FULL/node-1/__cluster_metadata-0/*0310.log .',
     'kmeta-salvage.1': DAMAGED,
     'kmeta-recover.1': SURVIVORS,
