@@ -69,7 +69,7 @@ def test_the_recipe_of_the_manual_keeps_every_record(release):
 
     *editing, recovery = recipe_of_the_manual()
     words = shlex.split(c.shell('\n'.join([*editing, f'echo {recovery}'])).stdout)
-    assert words[:3] == ['kmeta', 'recover', '--out=new'] and '"late"' not in (c.home / 'new.json').read_text()
+    assert words[:3] == ['kmeta', 'recover', '--out=edited'] and '"late"' not in (c.home / 'new.json').read_text()
     assert '- configs/topic/orders/max.message.bytes' in follow_plan(c, *words[3:])
     assert 'max.message.bytes' not in c.client.configs('orders', own=True)
     c.client.await_cleaning()
