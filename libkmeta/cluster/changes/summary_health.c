@@ -89,10 +89,9 @@ static void add_missing_replicas(struct node_set *to, const struct kmeta_image *
 	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
 	const bool is_offline = health_of_partition(image, p) & HEALTH_LEADERLESS;
 
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++)
-		if ((is_offline || partition_misses(p, wire_at32(replicas, i))) &&
-		    !is_still_out(recovered, wire_at32(replicas, i)))
-			node_set_insert(to, wire_at32(replicas, i));
+	FOR_EACH_BROKER (id, brokers_to_judge(replicas))
+		if ((is_offline || partition_misses(p, id)) && !is_still_out(recovered, id))
+			node_set_insert(to, id);
 }
 
 static struct summary_entry *add_to_health(struct summary *s, enum summary_health health,

@@ -77,9 +77,7 @@ static void compare_replicas(struct turns *t, const struct transition *change, b
 			       *other = begins ? change->before : change->after;
 	const struct kmeta_bytes replicas = replicas_to_judge(p);
 
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t); i++) {
-		const int32_t id = wire_at32(replicas, i);
-
+	FOR_EACH_BROKER (id, replicas) {
 		if (partition_misses(p, id) &&
 		    !(other && wire_has32(replicas_to_judge(other), id) &&
 		      partition_misses(other, id)))

@@ -67,6 +67,26 @@ static inline unsigned health_if_known(const struct kmeta_image *image, const st
 /* Of a partition. Only a hostile log has more, and each costs a search in another list. */
 enum { JUDGED_REPLICAS = 64 };
 
+static inline struct kmeta_bytes brokers_to_judge(struct kmeta_bytes ids)
+{
+	const size_t most = JUDGED_REPLICAS * sizeof(int32_t);
+
+	return (struct kmeta_bytes){ ids.data, ids.size < most ? ids.size : most };
+}
+
+static inline bool brokers_next(struct kmeta_bytes ids, size_t *number, int32_t *id)
+{
+	if (*number >= ids.size / sizeof(*id))
+		return false;
+	*id = wire_at32(ids, (*number)++);
+	return true;
+}
+
+/* Runs through a list of a partition, such as its ISR. "ids" is evaluated for each broker. */
+#define FOR_EACH_BROKER(name, ids)                                                    \
+	for (size_t name##_number = 0, name##_once = 1; name##_once; name##_once = 0) \
+		for (int32_t name; brokers_next(ids, &name##_number, &(name));)
+
 /* True if a replica is out of sync, and is not being added. */
 static inline bool partition_misses(const struct partition *p, int32_t replica)
 {

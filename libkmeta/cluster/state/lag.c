@@ -109,11 +109,10 @@ static bool blames_leader(const struct lag_link *link)
 /* Returns how many brokers were not known to be in sync before. */
 static size_t note_in_sync(struct lag *lag, const struct partition *p)
 {
-	const struct kmeta_bytes isr = partition_numbers(p, PARTITION_ISR);
 	size_t found = 0;
 
-	for (size_t i = 0; i < isr.size / sizeof(int32_t); i++) {
-		struct lag_broker *broker = find_lag_broker(lag, wire_at32(isr, i));
+	FOR_EACH_BROKER (id, partition_numbers(p, PARTITION_ISR)) {
+		struct lag_broker *broker = find_lag_broker(lag, id);
 
 		if (!broker)
 			continue;
@@ -220,13 +219,11 @@ static bool needs_to_know_who_keeps_up(const struct lag *lag)
 
 static void add_missing_followers(struct lag *lag, const struct partition *p)
 {
-	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
 	struct partition_state state;
 	struct partition_room room;
 
 	partition_unpack(&state, p, &room);
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++) {
-		const int32_t id = wire_at32(replicas, i);
+	FOR_EACH_BROKER (id, brokers_to_judge(partition_numbers(p, PARTITION_REPLICAS))) {
 		const struct lag_broker *broker =
 			partition_misses(p, id) ? find_lag_broker(lag, id) : NULL;
 
@@ -267,12 +264,10 @@ void lag_judge_state(struct lag *lag, const struct kmeta_image *image)
 
 bool lag_is_due_to_leader(const struct lag *lag, const struct partition *p)
 {
-	const struct kmeta_bytes replicas = partition_numbers(p, PARTITION_REPLICAS);
-
 	if (!lacks_followers(p))
 		return false;
-	for (size_t i = 0; i < replicas.size / sizeof(int32_t) && i < JUDGED_REPLICAS; i++) {
-		const struct lag_drop drop = { p->leader, wire_at32(replicas, i) };
+	FOR_EACH_BROKER (id, brokers_to_judge(partition_numbers(p, PARTITION_REPLICAS))) {
+		const struct lag_drop drop = { p->leader, id };
 
 		if (partition_misses(p, drop.follower) && blames_leader(find_lag_link(lag, drop)))
 			return true;

@@ -20,9 +20,9 @@ static inline int32_t missing_of(struct kmeta_bytes more, struct kmeta_bytes les
 {
 	int32_t missing = NONE;
 
-	for (size_t i = 0; i < more.size / sizeof(int32_t); i++)
-		if (!wire_has32(less, wire_at32(more, i)))
-			missing = missing == NONE ? wire_at32(more, i) : SEVERAL;
+	FOR_EACH_BROKER (id, more)
+		if (!wire_has32(less, id))
+			missing = missing == NONE ? id : SEVERAL;
 	return missing;
 }
 

@@ -72,16 +72,14 @@ static uint64_t lowest_replica(const struct partition *partition, uint64_t set)
 static void predict_isr(const struct prediction *p, struct predicted *change,
                         const struct partition *partition, int32_t leaver)
 {
-	const struct kmeta_bytes isr = partition_numbers(partition, PARTITION_ISR);
-
 	if (p->image->moment.level < FIRST_TO_KEEP_EPOCH)
 		change->state.leader = partition->leader;
 	if (!p->has_elr && partition->counts[PARTITION_ISR] == 1)
 		return;
 	predict_empty(change, PARTITION_ISR);
-	for (size_t i = 0; i < partition->counts[PARTITION_ISR]; i++)
-		if (wire_at32(isr, i) != leaver)
-			predict_member(change, PARTITION_ISR, wire_at32(isr, i));
+	FOR_EACH_BROKER (id, partition_numbers(partition, PARTITION_ISR))
+		if (id != leaver)
+			predict_member(change, PARTITION_ISR, id);
 }
 
 /* Kafka keeps the last leader in lastKnownElr while the ISR is empty. */
