@@ -79,14 +79,19 @@ bool index_renew(struct index *index, const struct kmeta_pages *pages, bool repl
 	return index_start(index, wake);
 }
 
-int64_t index_last_offset(struct index *index)
+int64_t index_offset_before(struct index *index, size_t number)
 {
 	struct kmeta_stretch last;
 
-	for (size_t n = kmeta_timeline_count(index->timeline); n; n--)
-		if (kmeta_timeline_stretch(index->timeline, n - 1, &last) && last.last_offset >= 0)
+	while (number > 0 && kmeta_timeline_stretch(index->timeline, --number, &last))
+		if (last.last_offset >= 0)
 			return last.last_offset;
 	return -1;
+}
+
+int64_t index_last_offset(struct index *index)
+{
+	return index_offset_before(index, kmeta_timeline_count(index->timeline));
 }
 
 int64_t index_idle_from(const struct index *index)

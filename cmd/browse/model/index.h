@@ -48,6 +48,7 @@ static inline bool index_is_coming(const struct index *index)
 
 /* Returns the offset of the last record that the scan has found, or -1. */
 int64_t index_last_offset(struct index *index);
+int64_t index_offset_before(struct index *index, size_t number); /* of a stretch */
 
 /* Returns the offset from which the scan has found only no-ops. */
 int64_t index_idle_from(const struct index *index);

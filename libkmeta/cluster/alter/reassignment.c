@@ -45,28 +45,11 @@ struct planner {
 	struct kmeta_finding *why;
 };
 
-/* "fields" are those of an entity or a record. NULL: the state lacks the partition. */
-static const struct partition *partition_of_fields(const struct kmeta_image *state,
-                                                   const struct kmeta_fields *fields)
-{
-	const uint8_t *id = fields_bytes(fields, "topicId").data;
-	const struct topic *topic = id ? image_topic(state, id) : nullptr;
-
-	return topic ? image_partition(state, topic,
-	                               (int32_t)fields_integer(fields, "partitionId", -1))
-	             : nullptr;
-}
-
 static struct move_start *start_of_move(const struct planner *p, const struct partition *target)
 {
 	const uintptr_t address = (uintptr_t)target;
 
 	return map_find(&p->starts, MAP_KEY(address));
-}
-
-static bool is_being_moved(const struct partition *p)
-{
-	return p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
 }
 
 /* Within one run of a log, a value that is unknown in both states has not been written in between. */
@@ -185,13 +168,13 @@ static enum kmeta_status plan_partition(struct planner *p, const struct kmeta_ch
 	}
 	if (now && target && have_same_replicas(r, now, target))
 		return KMETA_OK;
-	if (target && is_being_moved(target))
+	if (target && partition_is_moving(target))
 		return omit(p, target, OMIT_MOVING);
 	if (!knows_replicas(target) || health_unknown(r->to, target) & HEALTH_REASSIGNING)
 		return refuse_unknown(p, entity, "second");
 	if (!knows_replicas(now) || (now->topic->is_unnamed && target->topic->is_unnamed))
 		return refuse_unknown(p, entity, "first");
-	p->result->replaced += is_being_moved(now);
+	p->result->replaced += partition_is_moving(now);
 	return add_to_file(p, entity->topic_name, target);
 }
 
@@ -216,7 +199,7 @@ static bool has_any_move(const struct kmeta_image *state)
 {
 	FOR_EACH_VALUE (const struct topic, topic, &state->topics)
 		FOR_EACH_PARTITION (partition, topic)
-			if (is_being_moved(partition))
+			if (partition_is_moving(partition))
 				return true;
 	return false;
 }

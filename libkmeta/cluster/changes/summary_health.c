@@ -219,14 +219,6 @@ static void add_fallen(struct summary *s)
 
 /* ---- the lines ---- */
 
-static void put_part(struct summary *s, int64_t count, const char *one, const char *many)
-{
-	if (!count)
-		return;
-	buffer_text(&s->text, "; ");
-	names_put_count(&s->text, count, one, many);
-}
-
 static void put_health_text(struct summary *s, enum summary_health health)
 {
 	struct summary_partitions *group = &s->health[health];
@@ -246,9 +238,9 @@ static void put_health_text(struct summary *s, enum summary_health health)
 	buffer_text(&s->text, group->roll.all > NAMED_PARTITIONS ? ", ..." : "");
 	if (group->unsure)
 		buffer_format(&s->text, " (%zu with unknown values)", group->unsure);
-	put_part(s, group->under_min_isr, "is below " MIN_ISR_SETTING,
-	         "are below " MIN_ISR_SETTING);
-	put_part(s, group->led_again, "has a leader again", "have a leader again");
+	names_add_count(&s->text, group->under_min_isr, "is below " MIN_ISR_SETTING,
+	                "are below " MIN_ISR_SETTING);
+	names_add_count(&s->text, group->led_again, "has a leader again", "have a leader again");
 }
 
 static bool may_hide_harm(const struct kmeta_image *image)

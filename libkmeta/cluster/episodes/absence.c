@@ -126,6 +126,6 @@ void absence_put_restarts(struct kmeta_buffer *out, const struct draft *d)
 	put_about_some(out, d, ROLE_KILLED, 0, " restarted without a controlled shutdown");
 	put_about_some(out, d, ROLE_RESTARTED, ROLE_KILLED, " restarted");
 	if (absences > (int64_t)roster_count(&d->nodes, ROLE_AWAY, 0))
-		phrase_count(out, restarts, "restart in all", "restarts in all");
+		names_add_count(out, restarts, "restart in all", "restarts in all");
 	absence_put_details(out, d);
 }

@@ -138,10 +138,10 @@ static void put_downtimes(struct cost_text *t)
 
 static void put_record_losses(struct kmeta_buffer *out, const struct draft *d)
 {
-	phrase_count(out, d->tallies[TALLY_EMPTIED],
-	             "partition may have lost records with a log directory",
-	             "partitions may have lost records with a log directory");
-	phrase_count(out, d->tallies[TALLY_UNCLEAN], "unclean election", "unclean elections");
+	names_add_count(out, d->tallies[TALLY_EMPTIED],
+	                "partition may have lost records with a log directory",
+	                "partitions may have lost records with a log directory");
+	names_add_count(out, d->tallies[TALLY_UNCLEAN], "unclean election", "unclean elections");
 	if (d->loss == RECORDS_UNKNOWN)
 		buffer_text(out, "; data loss cannot be ruled out");
 	else if (d->loss && d->loss != RECORDS_OF_EMPTY_BROKER)

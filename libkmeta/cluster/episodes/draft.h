@@ -230,7 +230,6 @@ bool draft_event_has_harm(struct episodes *s);
 /* These append nothing for less than a second, less than two times, and a count of 0. */
 void phrase_span(struct kmeta_buffer *out, const char *before, int64_t milliseconds);
 void phrase_times(struct kmeta_buffer *out, int64_t times);
-void phrase_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
 
 /* Appends "3 partitions of topic orders". The topic is ready to print, and may be empty or NULL. */
 void phrase_partitions(struct kmeta_buffer *out, int64_t count, const char *topic);

@@ -56,7 +56,7 @@ static void put_pause_details(struct kmeta_buffer *out, const struct draft *d)
 
 	absence_put_details(out, d);
 	if (elections > d->repeats + 1)
-		phrase_count(out, elections, "", "controller elections");
+		names_add_count(out, elections, "", "controller elections");
 	if (draft_is_full_restart(d) || d->repeats)
 		return;
 	if (elections == 1)

@@ -14,14 +14,6 @@ void phrase_times(struct kmeta_buffer *out, int64_t times)
 		buffer_format(out, " %lld times", (long long)times);
 }
 
-void phrase_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many)
-{
-	if (!count)
-		return;
-	buffer_text(out, "; ");
-	names_put_count(out, count, one, many);
-}
-
 void phrase_partitions(struct kmeta_buffer *out, int64_t count, const char *topic)
 {
 	names_put_count(out, count, "partition", "partitions");

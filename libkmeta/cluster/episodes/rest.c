@@ -14,9 +14,9 @@ static void put_rest(struct kmeta_buffer *out, const struct draft *d)
 
 static void put_rest_details(struct kmeta_buffer *out, const struct draft *d)
 {
-	phrase_count(out, d->tallies[TALLY_CRASHES], "broker crashed", "brokers crashed");
-	phrase_count(out, d->tallies[TALLY_DIRECTORIES], "log directory lost",
-	             "log directories lost");
+	names_add_count(out, d->tallies[TALLY_CRASHES], "broker crashed", "brokers crashed");
+	names_add_count(out, d->tallies[TALLY_DIRECTORIES], "log directory lost",
+	                "log directories lost");
 	buffer_text(out, d->account.of[INTERVAL_PAUSE].peak ? "; " : "");
 	phrase_pauses(out, &d->account.of[INTERVAL_PAUSE].ended);
 }

@@ -101,7 +101,7 @@ static bool depends_on_min_isr(const struct partition *p)
 unsigned health_unknown(const struct kmeta_image *image, const struct partition *p)
 {
 	const bool lacks_replica = p->counts[PARTITION_ISR] < p->counts[PARTITION_REPLICAS];
-	const bool is_moving = p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
+	const bool is_moving = partition_is_moving(p);
 	unsigned open = p->unknown & UNKNOWN_LEADER ? HEALTH_LEADERLESS : 0;
 
 	if (p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS))
@@ -115,14 +115,14 @@ unsigned health_unknown(const struct kmeta_image *image, const struct partition 
 	return open;
 }
 
-static const struct partition *partition_of_entity(const struct kmeta_image *image,
-                                                   const struct kmeta_entity *entity)
+const struct partition *partition_of_fields(const struct kmeta_image *image,
+                                            const struct kmeta_fields *fields)
 {
-	const uint8_t *id = fields_bytes(entity->fields, "topicId").data;
+	const uint8_t *id = fields_bytes(fields, "topicId").data;
 	const struct topic *topic = id ? image_topic(image, id) : NULL;
 
 	return topic ? image_partition(image, topic,
-	                               (int32_t)fields_integer(entity->fields, "partitionId", 0))
+	                               (int32_t)fields_integer(fields, "partitionId", -1))
 	             : NULL;
 }
 
@@ -139,7 +139,7 @@ unsigned health_unknown_of_entity(const struct kmeta_image *image,
 		image &&
 		(image->is_partial ||
 	         (lacks_default && count_of_ids(entity, "isr") < count_of_ids(entity, "replicas")));
-	const struct partition *p = may_be_open ? partition_of_entity(image, entity) : NULL;
+	const struct partition *p = may_be_open ? partition_of_fields(image, entity->fields) : NULL;
 
 	if (!p)
 		return 0;
@@ -149,11 +149,6 @@ unsigned health_unknown_of_entity(const struct kmeta_image *image,
 	                        !(health_if_known(image, p) & HEALTH_UNDER_MIN_ISR)
 	                ? HEALTH_UNDER_MIN_ISR
 	                : 0);
-}
-
-static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
-{
-	return health_setting(image, partition_of_entity(image, entity));
 }
 
 static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,
@@ -167,7 +162,8 @@ static unsigned health_of_isr(const struct kmeta_image *image, const struct kmet
 	if (health_is_under_replicated(isr, replicas, count_of_ids(entity, "addingReplicas")))
 		health |= HEALTH_UNDER_REPLICATED;
 	if (wanted & HEALTH_UNDER_MIN_ISR &&
-	    isr < health_min_isr(setting_of(image, entity), replicas))
+	    isr < health_min_isr(health_setting(image, partition_of_fields(image, entity->fields)),
+	                         replicas))
 		health |= HEALTH_UNDER_MIN_ISR;
 	return health;
 }
@@ -194,7 +190,7 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
 static enum health_listing compare_isr(const struct kmeta_image *image,
                                        const struct kmeta_entity *entity, bool wants_equal)
 {
-	const struct partition *p = partition_of_entity(image, entity);
+	const struct partition *p = partition_of_fields(image, entity->fields);
 	const size_t isr = count_of_ids(entity, "isr"), minimum = health_setting(image, p);
 
 	if (p && (p->unknown & 1 << PARTITION_ISR || (isr && !knows_minimum(image, p))))

@@ -94,6 +94,15 @@ static inline bool partition_misses(const struct partition *p, int32_t replica)
 	       !wire_has32(partition_numbers(p, PARTITION_ADDING), replica);
 }
 
+static inline bool partition_is_moving(const struct partition *p)
+{
+	return p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
+}
+
+/* Returns the partition that a record or an entity is about. NULL: the state lacks it. */
+const struct partition *partition_of_fields(const struct kmeta_image *image,
+                                            const struct kmeta_fields *fields);
+
 /* True if a broker is known to be fenced. */
 bool health_is_fenced(const struct item *broker);
 

@@ -67,23 +67,19 @@ static inline bool array_differs(const struct step *s, enum partition_array arra
 	return s->given >> array & 1 && !set_is_same(was(s, array), is(s, array));
 }
 
-static bool is_moving(const struct partition *p)
-{
-	return p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
-}
-
 static bool is_reordered(const struct step *s)
 {
 	const struct kmeta_bytes were = was(s, PARTITION_REPLICAS), are = is(s, PARTITION_REPLICAS);
 
-	return !is_moving(s->before) && were.size == are.size && missing_of(were, are) == NONE;
+	return !partition_is_moving(s->before) && were.size == are.size &&
+	       missing_of(were, are) == NONE;
 }
 
 static enum kmeta_cause reassignment_of(const struct step *s)
 {
-	if (is_moving(s->after))
-		return is_moving(s->before) ? KMETA_CAUSE_REASSIGNMENT_CHANGED
-		                            : KMETA_CAUSE_REASSIGNMENT_BEGUN;
+	if (partition_is_moving(s->after))
+		return partition_is_moving(s->before) ? KMETA_CAUSE_REASSIGNMENT_CHANGED
+		                                      : KMETA_CAUSE_REASSIGNMENT_BEGUN;
 	if (reassignment_is_cancelled(s->before, s->after))
 		return KMETA_CAUSE_REASSIGNMENT_CANCELLED;
 	return is_reordered(s) ? KMETA_CAUSE_REPLICAS_REORDERED : KMETA_CAUSE_REASSIGNMENT_DONE;
@@ -99,7 +95,7 @@ static bool is_reassigned(const struct step *s)
 static enum kmeta_cause move_of(const struct step *s)
 {
 	if (s->told & PARTITION_MOVE_ARRAYS)
-		return is_moving(s->after) && !is_moving(s->before)
+		return partition_is_moving(s->after) && !partition_is_moving(s->before)
 		               ? KMETA_CAUSE_REASSIGNMENT_BEGUN
 		               : KMETA_CAUSE_REASSIGNMENT_CHANGED;
 	return is_reassigned(s) ? reassignment_of(s) : KMETA_CAUSE_OTHER;

@@ -148,6 +148,14 @@ void names_put_count(struct kmeta_buffer *out, int64_t count, const char *one, c
 	buffer_format(out, "%lld %s", (long long)count, count == 1 ? one : many);
 }
 
+void names_add_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many)
+{
+	if (!count)
+		return;
+	buffer_text(out, "; ");
+	names_put_count(out, count, one, many);
+}
+
 void names_put_counts(struct kmeta_buffer *out, const int64_t counts[KMETA_ENTITY_KINDS])
 {
 	const char *between = "";

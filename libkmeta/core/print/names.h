@@ -43,6 +43,9 @@ void roll_release(struct roll *roll);
 /* Appends "1 batch" or "2 batches". */
 void names_put_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
 
+/* Appends "; " and the same, or nothing if the count is 0. */
+void names_add_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
+
 /* Does the same as an item of a list that begins at "start", unless the count is 0. */
 void names_list_count(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
                       const char *many);

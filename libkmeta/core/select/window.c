@@ -404,22 +404,13 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	return KMETA_FAILED;
 }
 
-static bool has_kafka_lock(const char *path, const char *name)
-{
-	char *lock = logdir_join(path, name);
-	const bool has = lock && port_is_locked(lock);
-
-	free(lock);
-	return has;
-}
-
 struct kmeta_point window_present_end(const char *path)
 {
 	struct extent log;
 
 	extent_begin(&log, path);
 	/* An offset would hide a damaged or lost end. */
-	if ((has_kafka_lock(path, ".lock") || has_kafka_lock(path, "../.lock")) &&
+	if ((logdir_has_lock(path, ".lock") || logdir_has_lock(path, "../.lock")) &&
 	    extent_read_end(&log, false) && !log.is_snapshot && log.fault.code == KMETA_SOUND &&
 	    log.named_end <= log.end.offset)
 		return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = log.end.offset };

@@ -36,7 +36,7 @@ static bool may_have_stale_entries(const struct index_file *file)
 
 	snprintf(home, sizeof(home), "%.*s..", (int)(port_basename(file->path) - file->path),
 	         file->path);
-	return end.size && bytes_are_zero(end.bytes, end.size) && disk_is_locked(home);
+	return end.size && bytes_are_zero(end.bytes, end.size) && logdir_has_lock(home, ".lock");
 }
 
 /* Reports the first fault of an index and ignores the rest of it. */

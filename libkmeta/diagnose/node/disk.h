@@ -127,9 +127,6 @@ struct disk {
 KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct problems_input input,
                                                  struct kmeta_finding *why);
 
-/* True if a process has the lock of a log directory, as Kafka has while it runs. */
-bool disk_is_locked(const char *log_directory);
-
 /* True if its quorum-state names a leader other than node "id". */
 static inline bool disk_has_followed(const struct disk *disk, int32_t id)
 {
