@@ -18,11 +18,6 @@ static bool is_of_broker(const struct kmeta_filter *filter, const struct kmeta_s
 	return false;
 }
 
-static bool report_wants(const struct report *r, const struct kmeta_story_event *e)
-{
-	return r->only[e->cause] && e->touches_topic && is_of_broker(r->common.filter, e);
-}
-
 /* Keeps the last settings before the first error. */
 static void report_note_setting(struct report *r, const struct kmeta_story_event *e)
 {
@@ -63,7 +58,8 @@ static void judge_event(struct report *r, const struct kmeta_story_event *e)
 
 static bool take_event(struct report *r, const struct kmeta_story_event *e)
 {
-	const bool is_chosen = report_wants(r, e);
+	const bool is_chosen =
+		r->only[e->cause] && e->touches_topic && is_of_broker(r->common.filter, e);
 
 	report_note_setting(r, e);
 	lanes_add(&r->brokers, &r->controllers, e);

@@ -351,12 +351,6 @@ static void show_bytes_of_field(struct record_state *r)
 		r->bytes.cursor = line->from;
 }
 
-static void fields_move(struct screen *s, enum motion motion, int64_t count)
-{
-	outline_move(&record_of(s)->outline, motion, count);
-	show_bytes_of_field(record_of(s));
-}
-
 static void bytes_move(struct screen *s, enum motion motion, int64_t count)
 {
 	struct record_state *r = record_of(s);
@@ -373,10 +367,12 @@ static void bytes_move(struct screen *s, enum motion motion, int64_t count)
 
 static void record_move(struct screen *s, enum motion motion, int64_t count)
 {
-	if (s->focus == FOCUS_BYTES)
+	if (s->focus == FOCUS_BYTES) {
 		bytes_move(s, motion, count);
-	else
-		fields_move(s, motion, count);
+	} else {
+		outline_move(&record_of(s)->outline, motion, count);
+		show_bytes_of_field(record_of(s));
+	}
 }
 
 /*

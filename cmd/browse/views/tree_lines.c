@@ -5,11 +5,6 @@
 #include "core/base/buffer.h"
 #include "tree.h"
 
-static bool is_open(const struct tree *t, struct kmeta_bytes key)
-{
-	return t->search || key_set_has(&t->view->outline.toggled, key);
-}
-
 /* ---- searching: line by line, as they would be built ---- */
 
 static bool is_start(const struct tree_search *search, struct kmeta_bytes key)
@@ -112,7 +107,7 @@ bool tree_branch(struct tree *t, int depth, struct kmeta_bytes path, const char 
 		return false;
 	line->has_names = name_size > LONG_NAME;
 	line->foldable = foldable;
-	line->open = foldable && is_open(t, path);
+	line->open = foldable && (t->search || key_set_has(&t->view->outline.toggled, path));
 	if (is_changed(t, path))
 		line->style = STYLE_BOLD | (unsigned)CYAN;
 	kmeta_buffer_add(&t->content->bytes, name, name_size);

@@ -590,11 +590,6 @@ static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta
 	return decode_damaged(record, record->body, why);
 }
 
-static bool is_metadata_version(const struct kmeta_fields *fields)
-{
-	return bytes_are(fields_bytes(fields, "name"), "metadata.version");
-}
-
 static void learn(struct kmeta_dialect *dialect, const struct kmeta_record *record,
                   const struct kmeta_fields *fields)
 {
@@ -606,7 +601,8 @@ static void learn(struct kmeta_dialect *dialect, const struct kmeta_record *reco
 		dialect_learn(dialect, schema,
 		              schema != kmeta_schema_find(record->control, record->type,
 		                                          record->version));
-	if (record->control || record->type != FEATURE_LEVEL || !is_metadata_version(fields))
+	if (record->control || record->type != FEATURE_LEVEL ||
+	    !bytes_are(fields_bytes(fields, "name"), "metadata.version"))
 		return;
 	level = kmeta_fields_find(fields, "featureLevel");
 	if (level)

@@ -31,15 +31,10 @@ static bool is_contained(const struct kmeta_seam *seam, const struct kmeta_batch
 	       (batch->epoch == seam->epoch && batch->max_timestamp <= seam->time);
 }
 
-static bool is_last_contained(const struct kmeta_seam *seam, const struct kmeta_batch *batch)
-{
-	return batch->epoch == seam->epoch && batch->max_timestamp == seam->time;
-}
-
 static enum kmeta_side side_behind(struct kmeta_seam *seam, const struct kmeta_batch *batch)
 {
 	const bool goes_on = seam->side == KMETA_SIDE_CHECKPOINT && !batch->skipped;
-	const bool is_last = is_last_contained(seam, batch);
+	const bool is_last = batch->epoch == seam->epoch && batch->max_timestamp == seam->time;
 
 	/*
 	 * If the log begins right after the state, its first batch may have the time of the last

@@ -70,16 +70,12 @@ bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range 
 	return !ranges->count;
 }
 
-static bool is_too_early(const struct kmeta_filter *f, const struct kmeta_record *record)
-{
-	return record->offset < f->since.first || record->timestamp < f->since_time;
-}
-
 bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_batch *batch,
                          const struct kmeta_record *record)
 {
 	return filter->is_empty ||
-	       (in_ranges(&filter->offsets, record->offset) && !is_too_early(filter, record) &&
+	       (in_ranges(&filter->offsets, record->offset) &&
+	        record->offset >= filter->since.first && record->timestamp >= filter->since_time &&
 	        in_ranges(&filter->times, record->timestamp) &&
 	        in_ranges(&filter->epochs, batch->epoch) &&
 	        (!filter->types.any || has_type(&filter->types, record)) &&
@@ -152,11 +148,6 @@ static bool has_wanted_partition(const struct kmeta_filter *f, const struct subj
 	return !f->partitions.count ||
 	       ((partition >= 0 || (s->fields && kmeta_fields_partition(s->fields, &partition))) &&
 	        in_ranges(&f->partitions, partition));
-}
-
-static bool has_wanted_numbers(const struct kmeta_filter *f, const struct subject *s)
-{
-	return has_wanted_partition(f, s) && place_of_subject(f, s) == PLACED_THERE;
 }
 
 bool filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
@@ -262,7 +253,8 @@ void filter_count_unjudged(const struct kmeta_filter *filter, const struct subje
 	size_t ids = 0, nameless = 0;
 
 	if (subject->reach != REACH_ONE_TOPIC || !kmeta_filter_needs_topics(filter) ||
-	    !has_wanted_numbers(filter, subject))
+	    !has_wanted_partition(filter, subject) ||
+	    place_of_subject(filter, subject) != PLACED_THERE)
 		return;
 	if (!subject->name.data) {
 		count_nameless(filter->tally, subject->record);
