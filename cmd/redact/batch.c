@@ -107,8 +107,7 @@ enum kmeta_status batch_redact(struct redact *r, const struct kmeta_batch *batch
 {
 	enum kmeta_status status;
 
-	r->records.size = 0;
-	kmeta_buffer_add(&r->records, batch->records.data, batch->records.size);
+	buffer_set(&r->records, batch->records);
 	if (r->records.failed)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	status = redact_records(r, batch, why);

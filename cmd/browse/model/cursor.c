@@ -341,14 +341,12 @@ void cursor_ask_offset(struct model *m, int64_t offset)
 
 void cursor_go_percent(struct model *m, int64_t percent)
 {
-	int64_t done, total;
+	const double total = (double)model_bytes(m);
 
-	rows_extent(m->rows, m->cursor.place, &done, &total);
 	if (percent >= 100)
 		cursor_move(m, TO_END, 1);
 	else
-		cursor_go(m, rows_at_extent(m->rows,
-		                            (int64_t)((double)total * (double)percent / 100)));
+		cursor_go(m, rows_at_extent(m->rows, (int64_t)(total * (double)percent / 100)));
 }
 
 enum found cursor_step(struct model *m, bool down, struct line *line)

@@ -481,8 +481,7 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 			            "or a running one changed (previous state unknown)");
 		if (o->topic.size) {
 			event_about(&o->about, &of_topic, r);
-			buffer_char(&o->about, '/');
-			buffer_integer(&o->about, r->partition);
+			buffer_label(&o->about, "/", r->partition);
 		}
 	}
 	facts_begin(&o->facts, e->cause, r);

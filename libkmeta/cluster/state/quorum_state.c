@@ -43,8 +43,7 @@ static void find_field_fault(struct quorum_state *state, const json_t *object)
 {
 	if (state->version < 0 || state->version > 1)
 		snprintf(state->fault, sizeof(state->fault), "data_version must be 0 or 1");
-	for (size_t i = 0; !*state->fault && i < sizeof(quorum_fields) / sizeof(*quorum_fields);
-	     i++)
+	for (size_t i = 0; !*state->fault && i < COUNT(quorum_fields); i++)
 		if (state->version >= quorum_fields[i].first &&
 		    state->version <= quorum_fields[i].last &&
 		    !is_type(json_object_get(object, quorum_fields[i].name), quorum_fields[i].type))

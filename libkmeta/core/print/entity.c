@@ -173,20 +173,17 @@ static void put_name(struct kmeta_buffer *out, struct kmeta_bytes name, const ch
 		scalar_utf8(out, name);
 }
 
-static void put_quota_entity(struct kmeta_buffer *out, const struct kmeta_fields *fields,
-                             const struct kmeta_field *array)
+static void put_quota_entity(struct kmeta_buffer *out, const struct kmeta_field *array)
 {
-	const size_t start = (size_t)(array - fields->at), end = start + array->span;
-
-	for (size_t i = start + 1; i < end; i += fields->at[i].span) {
-		if (i > start + 1)
+	FOR_EACH_ELEMENT (part, array) {
+		if (part > array + 1)
 			buffer_char(out, ',');
-		put_name(out, fields->at[i + 1].value.bytes, ",:");
+		put_name(out, part[1].value.bytes, ",:");
 		buffer_char(out, ':');
-		if (fields->at[i + 2].flags & KMETA_VALUE_NULL)
+		if (part[2].flags & KMETA_VALUE_NULL)
 			buffer_text(out, DEFAULT_NAME);
 		else
-			put_name(out, fields->at[i + 2].value.bytes, ",");
+			put_name(out, part[2].value.bytes, ",");
 	}
 }
 
@@ -194,7 +191,7 @@ static void put_path_slot(struct kmeta_buffer *out, const struct kmeta_entity *e
                           const struct kmeta_field *field, unsigned flags)
 {
 	if (field->schema->flags & KMETA_FIELD_ARRAY)
-		put_quota_entity(out, entity->fields, field);
+		put_quota_entity(out, field);
 	else if (!(flags & KMETA_SHOW_SECRETS) && secret_is_hidden(field, false))
 		buffer_text(out, SECRET_HIDDEN);
 	/* Defaults for all brokers have an empty resource name. */
@@ -332,18 +329,17 @@ void kmeta_entity_json(struct kmeta_buffer *out, const struct kmeta_entity *enti
 static void entity_quota_json(struct kmeta_buffer *out, const struct kmeta_fields *fields)
 {
 	const struct kmeta_field *array = kmeta_fields_find(fields, "entity");
-	const size_t start = (size_t)(array - fields->at), end = start + array->span;
 
 	buffer_char(out, '{');
-	for (size_t i = start + 1; i < end; i += fields->at[i].span) {
-		if (i > start + 1)
+	FOR_EACH_ELEMENT (part, array) {
+		if (part > array + 1)
 			buffer_char(out, ',');
-		scalar_string(out, fields->at[i + 1].value.bytes);
+		scalar_string(out, part[1].value.bytes);
 		buffer_char(out, ':');
-		if (fields->at[i + 2].flags & KMETA_VALUE_NULL)
+		if (part[2].flags & KMETA_VALUE_NULL)
 			buffer_text(out, "null");
 		else
-			scalar_string(out, fields->at[i + 2].value.bytes);
+			scalar_string(out, part[2].value.bytes);
 	}
 	buffer_char(out, '}');
 }
@@ -352,7 +348,7 @@ void entity_quota_name(struct kmeta_buffer *out, const struct kmeta_fields *fiel
 {
 	struct kmeta_buffer path = { 0 };
 
-	put_quota_entity(&path, fields, kmeta_fields_find(fields, "entity"));
+	put_quota_entity(&path, kmeta_fields_find(fields, "entity"));
 	scalar_string(out, kmeta_buffer_bytes(&path));
 	out->failed |= !buffer_close(&path);
 }
