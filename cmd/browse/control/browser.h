@@ -119,6 +119,7 @@ void mouse_wheel(struct screen *s);
 /* Return the action of a key, or with a name, in the part that has the focus, or NULL. */
 const struct binding *browser_key(const struct screen *s, int key);
 const struct binding *browser_action(const struct screen *s, const char *name);
+const struct binding *bindings_find(struct bindings bindings, const char *name);
 
 /* Calls "offer" with the name of each action. */
 void browser_offer_actions(const struct screen *s, void (*offer)(void *context, const char *name),

@@ -12,7 +12,7 @@ static const struct binding *find_action(struct bindings bindings, int key)
 	return NULL;
 }
 
-static const struct binding *find_name(struct bindings bindings, const char *name)
+const struct binding *bindings_find(struct bindings bindings, const char *name)
 {
 	for (size_t i = 0; i < bindings.count; i++)
 		if (bindings.at[i].name && !strcmp(bindings.at[i].name, name))
@@ -23,11 +23,11 @@ static const struct binding *find_name(struct bindings bindings, const char *nam
 const struct binding *browser_action(const struct screen *s, const char *name)
 {
 	const struct binding *action =
-		s->focus == FOCUS_VIEW ? find_name(screen_view(s)->bindings, name) : NULL;
+		s->focus == FOCUS_VIEW ? bindings_find(screen_view(s)->bindings, name) : NULL;
 
 	if (!action)
-		action = find_name(s->everywhere, name);
-	return action ? action : find_name(log_view.bindings, name);
+		action = bindings_find(s->everywhere, name);
+	return action ? action : bindings_find(log_view.bindings, name);
 }
 
 static void offer_names(struct bindings bindings, void (*offer)(void *context, const char *name),

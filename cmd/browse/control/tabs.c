@@ -26,15 +26,6 @@ static const char *name_of_open_tab(const struct screen *s)
 	return session_view_names[s->kind == VIEW_RECORD ? VIEW_LOG : s->kind];
 }
 
-static const struct binding *binding_named(const struct screen *s, const char *name)
-{
-	const struct binding *binding = s->everywhere.at;
-
-	while (!binding->name || strcmp(binding->name, name) != 0)
-		binding++;
-	return binding;
-}
-
 /* Returns false if the tab does not fit into the room. */
 static bool tab_take_room(struct tab *tab, int *room)
 {
@@ -58,7 +49,7 @@ static int tabs_arrange(const struct screen *s, struct tab tabs[TABS])
 	bool fit = true;
 
 	for (size_t i = 0; i < TABS; i++)
-		tabs[i] = (struct tab){ .binding = binding_named(s, tab_names[i]),
+		tabs[i] = (struct tab){ .binding = bindings_find(s->everywhere, tab_names[i]),
 			                .is_open = !strcmp(tab_names[i], open) };
 	tab_take_room(&tabs[HELP_TAB], &room);
 	for (size_t i = 0; i < TABS; i++)

@@ -41,14 +41,12 @@ static bool time_matches(struct line_matcher *l, const struct line *line)
 static bool line_matches(void *matcher, const struct line *line)
 {
 	struct line_matcher *l = matcher;
-	size_t start, end;
 
 	if (l->terms)
 		return rows_line_meets(l->rows, l->terms, line);
 	l->text.size = 0;
 	rows_text(l->rows, line, 0, &l->text);
-	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) ||
-	       time_matches(l, line);
+	return pattern_matches(l->pattern, kmeta_buffer_bytes(&l->text)) || time_matches(l, line);
 }
 
 /* ---- the job that finds one ---- */

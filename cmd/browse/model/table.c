@@ -318,7 +318,6 @@ static bool joined_cell_matches(struct table_search *search, const struct table_
                                 struct kmeta_buffer *text)
 {
 	struct table_value value;
-	size_t start, end;
 
 	for (size_t i = 0; i < search->columns_count; i++) {
 		const struct column *column = &row->table->about->columns[search->columns[i]];
@@ -328,7 +327,7 @@ static bool joined_cell_matches(struct table_search *search, const struct table_
 		search->column = i;
 		text->size = 0;
 		table_joined_cell(row, column, &value, text);
-		return pattern_find(search->pattern, kmeta_buffer_bytes(text), 0, &start, &end);
+		return pattern_matches(search->pattern, kmeta_buffer_bytes(text));
 	}
 	return false;
 }

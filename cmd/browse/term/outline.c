@@ -278,14 +278,12 @@ int shift_by(int shift, enum motion motion, int64_t count)
 bool outline_search(struct outline *o, const struct pattern *pattern, bool backwards)
 {
 	const size_t count = o->content.count;
-	size_t start, end;
 
 	for (size_t i = 1; i <= count; i++) {
 		const size_t at =
 			backwards ? (o->cursor + count - i) % count : (o->cursor + i) % count;
 
-		if (pattern_find(pattern, content_text_of(&o->content, &o->content.lines[at]), 0,
-		                 &start, &end)) {
+		if (pattern_matches(pattern, content_text_of(&o->content, &o->content.lines[at]))) {
 			o->cursor = at;
 			o->to_match = true;
 			return true;

@@ -122,6 +122,13 @@ bool pattern_find(const struct pattern *pattern, struct kmeta_bytes text, size_t
 	return *end >= *start;
 }
 
+bool pattern_matches(const struct pattern *pattern, struct kmeta_bytes text)
+{
+	size_t start, end;
+
+	return pattern_find(pattern, text, 0, &start, &end);
+}
+
 bool pattern_names(const struct pattern *pattern, struct kmeta_bytes path)
 {
 	size_t start, end, slash = path.size;

@@ -19,6 +19,7 @@ const char *pattern_text(const struct pattern *pattern);
  */
 bool pattern_find(const struct pattern *pattern, struct kmeta_bytes text, size_t from,
                   size_t *start, size_t *end);
+bool pattern_matches(const struct pattern *pattern, struct kmeta_bytes text);
 
 /* True if a text was too much work to say that there is no match in it. */
 bool pattern_gave_up(const struct pattern *pattern);

@@ -59,13 +59,11 @@ static bool wants_diff_details(void *context, struct summary_entry *entry,
 {
 	const struct screen *s = context;
 	struct diff_state *diff = diff_of(s);
-	size_t start, end;
 
 	if (diff->pattern && !entry->is_marked) {
 		diff->text.size = 0;
 		kmeta_change_text(&diff->text, NULL, change, NULL, s->model->flags);
-		entry->is_marked = pattern_find(diff->pattern, kmeta_buffer_bytes(&diff->text), 0,
-		                                &start, &end);
+		entry->is_marked = pattern_matches(diff->pattern, kmeta_buffer_bytes(&diff->text));
 	}
 	return key_set_has(&diff->outline.toggled, bytes_of(entry->key));
 }
@@ -263,7 +261,7 @@ static void continue_diff_search(struct screen *s)
 	struct outline *o = &diff->outline;
 	const bool backwards = diff->pending == SEARCH_BACKWARD;
 	const size_t count = o->content.count;
-	size_t at = o->cursor, start, end;
+	size_t at = o->cursor;
 	bool found = false, wrapped = false;
 
 	for (size_t i = 0; i < count && !found; i++) {
@@ -279,9 +277,8 @@ static void continue_diff_search(struct screen *s)
 		}
 		wrapped |= backwards ? next >= at : next <= at;
 		at = next;
-		found = pattern_find(diff->pattern,
-		                     content_text_of(&o->content, &o->content.lines[at]), 0, &start,
-		                     &end);
+		found = pattern_matches(diff->pattern,
+		                        content_text_of(&o->content, &o->content.lines[at]));
 	}
 	o->cursor = at;
 	o->to_match = found;

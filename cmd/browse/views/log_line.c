@@ -18,9 +18,7 @@ enum { SHORT_HEAD = 1, NAMES_ABOVE = 2 };
 
 static bool has_match(const struct pattern *pattern, struct kmeta_bytes text)
 {
-	size_t from, to;
-
-	return pattern && text.size && pattern_find(pattern, text, 0, &from, &to);
+	return pattern && text.size && pattern_matches(pattern, text);
 }
 
 /* ---- the head ---- */

@@ -36,6 +36,14 @@ struct pair_printer nodes_printer(const struct screen *s)
 		                      .folds = rows_options(s->model->rows).fold };
 }
 
+int64_t nodes_row_before(const struct screen *s, int64_t offset, int64_t rows)
+{
+	const struct pair pair = nodes_pair(s);
+	const struct pair_printer printer = nodes_printer(s);
+
+	return pair_before(&pair, &printer, offset, (size_t)rows);
+}
+
 /* ---- epochs ---- */
 
 /* Cuts the beginning of an address, since the ends differ. */
@@ -417,11 +425,9 @@ static bool rows_fill_pane(const struct screen *s)
 static bool find_rows(struct screen *s, int height)
 {
 	struct nodes_state *v = nodes_of(s);
-	const struct pair pair = nodes_pair(s);
-	const struct pair_printer printer = nodes_printer(s);
 
 	if (v->jumps)
-		v->top = pair_before(&pair, &printer, v->at, (size_t)(height - 1) / 2);
+		v->top = nodes_row_before(s, v->at, (height - 1) / 2);
 	v->jumps = false;
 	v->top = MIN(v->top, v->at);
 	if (!read_rows(s, height))
@@ -430,11 +436,11 @@ static bool find_rows(struct screen *s, int height)
 		return true;
 	/* The cursor is after the rows, or they do not fill the screen. */
 	if (pair_row_of(v, v->at) == v->rows.count)
-		v->top = pair_before(&pair, &printer, v->at, (size_t)height / 2);
+		v->top = nodes_row_before(s, v->at, height / 2);
 	if (!read_rows(s, height))
 		return false;
 	if (v->rows.count < (size_t)height)
-		v->top = pair_before(&pair, &printer, v->top, (size_t)height - v->rows.count);
+		v->top = nodes_row_before(s, v->top, height - (int64_t)v->rows.count);
 	return read_rows(s, height);
 }
 
@@ -466,14 +472,12 @@ struct pane nodes_pane(const struct screen *s)
 int64_t nodes_turn_page(struct screen *s, enum motion motion)
 {
 	struct nodes_state *v = nodes_of(s);
-	const struct pair pair = nodes_pair(s);
-	const struct pair_printer printer = nodes_printer(s);
 	const int64_t old_top = v->top;
 	struct pane pane;
 	size_t top, cursor;
 
 	/* The heights of the pages before and after this one decide how far to turn. */
-	v->top = pair_before(&pair, &printer, old_top, (size_t)v->area.height);
+	v->top = nodes_row_before(s, old_top, v->area.height);
 	if (!read_rows(s, 3 * v->area.height) || !v->rows.count)
 		return v->at;
 	pane = nodes_pane(s);

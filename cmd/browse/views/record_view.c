@@ -268,15 +268,11 @@ static void put_damage_fields(struct content *content, const struct kmeta_findin
 
 static void take_value(struct record_state *r, const void *at, size_t size, int64_t position)
 {
-	static const char shown[RAW_LIMIT];
-
 	r->value.size = r->hidden.size = 0;
 	r->position = position;
 	r->bytes.cursor = r->bytes.top = 0;
 	kmeta_buffer_add(&r->value, at, size);
-	for (size_t done = 0; done < size; done += RAW_LIMIT)
-		kmeta_buffer_add(&r->hidden, shown,
-		                 size - done < RAW_LIMIT ? size - done : RAW_LIMIT);
+	buffer_fill(&r->hidden, 0, size);
 	if (r->value.failed || r->hidden.failed)
 		r->value.size = r->hidden.size = 0;
 }

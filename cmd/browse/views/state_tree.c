@@ -200,20 +200,6 @@ static void put_changes(struct tree *t)
 		            SHOWN_OF_VALUE);
 }
 
-static void put_tree(struct tree *t)
-{
-	content_clear(t->content);
-	put_head(t);
-	put_changes(t);
-	if (t->search)
-		tree_look(t);
-	if (!tree_is_enough(t))
-		tree_problems(t);
-	for (size_t i = 0; i < KMETA_ENTITY_KINDS && !tree_is_enough(t); i++)
-		put_group(t, kmeta_entity_kind_listed(i));
-	kmeta_buffer_release(&t->path);
-}
-
 void state_tree_build(struct state_state *state, const struct model *m, struct tree_search *search,
                       struct job *job)
 {
@@ -229,5 +215,14 @@ void state_tree_build(struct state_state *state, const struct model *m, struct t
 	t.total = (int64_t)kmeta_image_count(t.image, KMETA_PARTITION);
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
 		t.total += (int64_t)count_in_group(&t, kmeta_entity_kind_listed(i));
-	put_tree(&t);
+	content_clear(t.content);
+	put_head(&t);
+	put_changes(&t);
+	if (t.search)
+		tree_look(&t);
+	if (!tree_is_enough(&t))
+		tree_problems(&t);
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS && !tree_is_enough(&t); i++)
+		put_group(&t, kmeta_entity_kind_listed(i));
+	kmeta_buffer_release(&t.path);
 }

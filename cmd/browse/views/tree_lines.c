@@ -11,7 +11,7 @@ static bool is_start(const struct tree_search *search, struct kmeta_bytes key)
 {
 	if (!search->from || !key.size)
 		return !search->from && !key.size && search->number == search->from_number;
-	return strlen(search->from) == key.size && !memcmp(search->from, key.data, key.size);
+	return bytes_are(key, search->from);
 }
 
 static void take_match(struct tree_search *search, struct kmeta_bytes key, bool wrapped)
@@ -53,14 +53,12 @@ static bool names_partition(const struct tree_search *search, const struct outli
 void tree_look(struct tree *t)
 {
 	struct tree_search *search = t->search;
-	size_t start, end;
 
 	for (size_t i = 0; i < t->content->count && !search->over; i++) {
 		const struct outline_line *line = &t->content->lines[i];
 		const struct kmeta_bytes key = content_key_of(t->content, line);
 		const bool matches =
-			pattern_find(search->pattern, content_text_of(t->content, line), 0, &start,
-		                     &end) ||
+			pattern_matches(search->pattern, content_text_of(t->content, line)) ||
 			names_partition(search, line, key);
 
 		if (search->backwards)
