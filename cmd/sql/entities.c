@@ -326,11 +326,9 @@ static int entities_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 
 const sqlite3_module sql_entities_module = { .xConnect = entities_connect,
 	                                     .xBestIndex = entities_plan,
-	                                     .xDisconnect = sql_disconnect,
 	                                     .xOpen = entities_open,
 	                                     .xClose = entities_close,
 	                                     .xFilter = entities_filter,
 	                                     .xNext = entities_next,
-	                                     .xEof = sql_eof,
 	                                     .xColumn = entities_column,
 	                                     .xRowid = entities_rowid };

@@ -146,12 +146,10 @@ static int pulled_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 
 static const sqlite3_module pulled_module = { .xConnect = pulled_connect,
 	                                      .xBestIndex = pulled_plan,
-	                                      .xDisconnect = sql_disconnect,
 	                                      .xOpen = pulled_open,
 	                                      .xClose = pulled_close,
 	                                      .xFilter = pulled_filter,
 	                                      .xNext = pulled_next,
-	                                      .xEof = sql_eof,
 	                                      .xColumn = pulled_column,
 	                                      .xRowid = pulled_rowid };
 

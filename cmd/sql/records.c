@@ -76,11 +76,6 @@ static int records_next(sqlite3_vtab_cursor *cursor)
 	return records_step((struct records_cursor *)cursor);
 }
 
-static int records_column_of(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column)
-{
-	return records_put_column((struct records_cursor *)cursor, result, column);
-}
-
 /* Uses the position of the record. Its offset would not do: a damaged log may have it twice. */
 static int records_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 {
@@ -95,13 +90,11 @@ static int records_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 
 static const sqlite3_module records_module = { .xConnect = records_connect,
 	                                       .xBestIndex = records_plan,
-	                                       .xDisconnect = sql_disconnect,
 	                                       .xOpen = records_open,
 	                                       .xClose = records_close,
 	                                       .xFilter = records_filter,
 	                                       .xNext = records_next,
-	                                       .xEof = sql_eof,
-	                                       .xColumn = records_column_of,
+	                                       .xColumn = records_put_column,
 	                                       .xRowid = records_rowid };
 
 const struct sql_row_of_modules sql_records_modules[] = {

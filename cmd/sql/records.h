@@ -154,6 +154,6 @@ void records_nearby_release(struct records_nearby *nearby);
 
 /* ---- records_columns.c ---- */
 
-int records_put_column(struct records_cursor *c, sqlite3_context *result, int column);
+int records_put_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column);
 
 #endif

@@ -75,8 +75,10 @@ static void put_codec(const struct records_cursor *c, sqlite3_context *result)
 	sqlite3_result_text(result, name ? name : "unknown", -1, SQLITE_STATIC);
 }
 
-int records_put_column(struct records_cursor *c, sqlite3_context *result, int column)
+int records_put_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, int column)
 {
+	struct records_cursor *c = (struct records_cursor *)cursor;
+
 	switch ((enum records_column)column) {
 	case RECORDS_OFFSET:
 		sqlite3_result_int64(result, c->record->offset);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/select/topics.h"
 #include "records.h"
 
@@ -89,10 +90,7 @@ static int check_type_constant(struct records_cursor *c, const char *text)
 /* True for the characters of ids and of legal names. A filter would read others as a list or a pattern. */
 static bool is_plain_topic(const char *text, size_t size)
 {
-	return size &&
-	       strspn(text,
-	              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-+/=") ==
-	               size;
+	return size && strspn(text, NAME_CHARACTERS "+/=") == size;
 }
 
 static int watch_topic_constant(struct records_term *term, const char *text)
