@@ -80,7 +80,7 @@ static size_t list_named_members(struct common *c, const char *archive, const ch
 		char *path =
 			common_allocated(c, strndup(c->typed[i], input_path_size(c->typed[i])));
 
-		if (!strncmp(path, archive, size) && (!path[size] || path[size] == '/'))
+		if (path_lies_in(path, archive))
 			paths[count++] = common_text(c, path + size);
 		free(path);
 	}

@@ -19,9 +19,9 @@ static int by_candidate_path(const void *a, const void *b)
 	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
 }
 
-static void sort_candidates(struct logdir_files *candidates)
+void rotated_sort(struct logdir_files *files)
 {
-	array_sort(candidates->at, candidates->count, sizeof(*candidates->at), by_candidate_path);
+	array_sort(files->at, files->count, sizeof(*files->at), by_candidate_path);
 }
 
 bool rotated_list(struct logdir_files *candidates, const char *directory)
@@ -35,7 +35,7 @@ bool rotated_list(struct logdir_files *candidates, const char *directory)
 		if (has_room && rotated_is_name(entry->d_name, &file.offset))
 			has_room = logdir_files_add(candidates, file, directory, entry->d_name);
 	}
-	sort_candidates(candidates);
+	rotated_sort(candidates);
 	return has_room;
 }
 
@@ -105,7 +105,7 @@ bool rotated_list_of_replicas(struct logdir_files *candidates, const struct repl
 			if (at->is_rotated && !has_complete_peer(at, r->at + first, r->at + end))
 				has_room = rotated_add_of_replica(candidates, at);
 	}
-	sort_candidates(candidates);
+	rotated_sort(candidates);
 	return has_room;
 }
 

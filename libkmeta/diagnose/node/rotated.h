@@ -32,6 +32,9 @@ bool rotated_is_segment(const char *path, const struct logdir_files *segments);
 /* True if a file is a candidate, and has a valid batch of any log. */
 bool rotated_has_batch(const char *path);
 
+/* Sorts files by their paths. */
+void rotated_sort(struct logdir_files *files);
+
 /* Returns the bytes of a plain file up to its first batch that is not valid, with the zeros at its start. */
 int64_t rotated_valid_size(const char *path, int64_t zeros);
 

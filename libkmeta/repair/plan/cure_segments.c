@@ -256,16 +256,11 @@ static void put_restoring(struct plan *p, const struct replica *replica)
 	logdir_files_release(&files);
 }
 
-static int by_rotated_path(const void *a, const void *b)
-{
-	return strcmp(((const struct logdir_file *)a)->path, ((const struct logdir_file *)b)->path);
-}
-
 static void say_rotated_files(struct kmeta_buffer *out, struct logdir_files *files)
 {
 	enum { FILES_NAMED = 2 };
 
-	array_sort(files->at, files->count, sizeof(*files->at), by_rotated_path);
+	rotated_sort(files);
 	for (size_t n = 0; n < files->count && n < FILES_NAMED; n++) {
 		buffer_text(out, n ? ", " : "");
 		quote_name(out, files->at[n].path);
