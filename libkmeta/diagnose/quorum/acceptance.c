@@ -14,7 +14,7 @@
 #include "core/base/port.h"
 #include "diagnose/node/small_files.h"
 
-enum { DAY = 24 * 3600 * 1000, EMPTY_DEPTH = 4 };
+enum { DAY = 24 * 3600 * 1000, EMPTY_DEPTH = 4, DISK_DIGITS = 8 };
 
 static uint64_t hash_file(const struct stat *st)
 {
@@ -83,17 +83,40 @@ struct acceptance acceptance_of(const struct quorum *q, uint64_t scope, int64_t 
 {
 	const int64_t day = now / DAY;
 	struct acceptance acceptance;
-	uint64_t hash = scope;
+	uint64_t hash = scope, times = 0;
 
-	FOR_EACH_DISK (disk, q->disks)
+	FOR_EACH_DISK (disk, q->disks) {
 		hash += hash_disk(disk);
-	snprintf(acceptance.code, sizeof(acceptance.code), "%012llx",
-	         (unsigned long long)(table_hash(hash, &day, sizeof(day)) >> 16));
+		if (is_only_formatted(disk) && !disk->is_packed)
+			times += hash_directory(disk->home, 0);
+	}
+	hash = table_hash(hash, &day, sizeof(day));
+	snprintf(acceptance.code, sizeof(acceptance.code), "%0*x%04x", DISK_DIGITS,
+	         (unsigned)(hash >> 32), (uint16_t)(hash + times));
 	return acceptance;
+}
+
+/* A node whose log was deleted looks formatted too, but has no quorum-state, or one with a leader. */
+static bool has_started_in_vain(const struct quorum *q)
+{
+	FOR_EACH_DISK (disk, q->disks)
+		if (is_only_formatted(disk) && disk->info.has_quorum_state &&
+		    disk->info.leader_id < 0)
+			return true;
+	return false;
+}
+
+/* The last digits stand for the times of formatted directories, which such a start changes. */
+static bool has_code(const struct quorum *q, uint64_t scope, const char *codes, int64_t now)
+{
+	struct acceptance acceptance = acceptance_of(q, scope, now);
+
+	if (has_started_in_vain(q))
+		acceptance.code[DISK_DIGITS] = '\0';
+	return strstr(codes, acceptance.code);
 }
 
 bool acceptance_is_among(const struct quorum *q, uint64_t scope, const char *codes, int64_t now)
 {
-	return codes && (strstr(codes, acceptance_of(q, scope, now).code) ||
-	                 strstr(codes, acceptance_of(q, scope, now - DAY).code));
+	return codes && (has_code(q, scope, codes, now) || has_code(q, scope, codes, now - DAY));
 }

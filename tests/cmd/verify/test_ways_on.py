@@ -481,6 +481,8 @@ def test_a_first_start_code_lasts_until_the_log_has_a_record():
     assert guard(0, code)['verdict'] == ACCEPTED
     write_records(NODE, [made.NO_OP])
     assert 'was accepted' not in kmeta('verify', '--before-start', code, NODE, statuses=(0, 1)).stdout
+    shutil.rmtree(NODE / '__cluster_metadata-0')
+    guard(1, code)
 
 
 def test_a_code_covers_only_the_partitions_of_its_refusal():
