@@ -125,6 +125,9 @@ static enum kmeta_status survey_input(struct tags_survey *s, const char *path,
 		if (snapshot)
 			status = survey_path(s, snapshot, nullptr, why);
 	}
+	/* What the log does not set before that point has the tags that this later snapshot has. */
+	if (status == KMETA_OK && s->state->rewound.snapshot)
+		status = survey_path(s, s->state->rewound.snapshot, nullptr, why);
 	logdir_release(&dir);
 	return status == KMETA_OK && log.first <= log.last ? survey_path(s, path, &log, why)
 	                                                   : status;

@@ -107,6 +107,14 @@ def test_tags_between_two_points_count_unless_something_else_differs():
     kmeta('diff', f'{log}@{end}', log, statuses=(1,))
 
 
+def test_tags_of_a_later_snapshot_count_before_it():
+    for name, value in ('x', 1), ('y', 2):
+        made.write_metadata(Path(name), f'{40:020}.log', b''.join(batch([made.NO_OP], offset=n) for n in range(40, 60)))
+        Path(name, METADATA, f'{50:020}-{1:010}.checkpoint').write_bytes(made.checkpoint([], [*FIRST[:-1], tagged(value)], 1))
+    kmeta('diff', 'x@45', 'y@45', statuses=(2,))
+    kmeta('diff', 'x@45', 'x@55')
+
+
 def test_tags_that_a_dump_hides_are_equal_only_within_one_record():
     Path('a.json').write_text(kmeta('dump', '--json', as_log('a', tagged(1), made.NO_OP, tagged(2))).stdout)
     Path('b.json').write_text(kmeta('dump', '--json', as_log('b', tagged(1), made.NO_OP, tagged(3))).stdout)
