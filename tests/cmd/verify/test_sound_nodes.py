@@ -40,8 +40,8 @@ def test_the_leftovers_of_a_deleted_topic_need_no_recovery(command):
 
 
 @pytest.mark.parametrize('name', ['voters', 'bootstrap.servers'])
-@pytest.mark.parametrize(('entry', 'shown'), [('SSL://1@a:9093', 'SSL://1@a:9093'), ('SSL://1:pw@a', 'SSL://...'),
-                                              ('SSL://1@pw@a', 'SSL://...')])
+@pytest.mark.parametrize(('entry', 'shown'), [('SSL://1@a:9093', 'SSL://1@a:9093'), ('SSL://1:pw@a', 'SSL://[hidden]'),
+                                              ('SSL://1@pw@a', 'SSL://[hidden]'), ('SSL://u:p,w@a', 'SSL://[hidden]')])
 def test_a_mistyped_voter_is_shown_and_a_login_is_not(name, entry, shown):
     shutil.copytree(CASES / 'backup-counts-as-a-live-disk', '.', dirs_exist_ok=True)
     text = Path('2.properties').read_text()
