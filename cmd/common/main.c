@@ -66,7 +66,8 @@ static void keep_arguments(struct common *c, int argc, char **argv)
 static bool asks_for_script(int argc, char **argv)
 {
 	for (int i = 1; i < argc; i++)
-		if (!strcmp(argv[i], "-osh") || !strcmp(argv[i], "--output=sh") ||
+		if ((*argv[i] == '-' && argv[i][1] != '-' && text_ends_with(argv[i], "osh")) ||
+		    !strcmp(argv[i], "--output=sh") ||
 		    (!strcmp(argv[i], "sh") && *argv[i - 1] == '-' &&
 		     (!strcmp(argv[i - 1], "--output") || text_ends_with(argv[i - 1], "o"))))
 			return true;

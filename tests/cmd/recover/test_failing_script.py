@@ -16,7 +16,8 @@ def assert_fails(script):
 
 
 @pytest.mark.parametrize('command', [['recover', '--out=new'], ['salvage', '--out=new'], ['info']])
-@pytest.mark.parametrize('words', [['-o', 'sh', 'absent'], ['--mistyped', '-qo', 'sh', NODE], ['--output=sh']])
+@pytest.mark.parametrize('words', [['-o', 'sh', 'absent'], ['--mistyped', '-qo', 'sh', NODE], ['--output=sh'],
+                                   ['-qosh']])
 def test_a_refusal_prints_a_script_that_fails(command, words):
     assert_fails(kmeta(*command, *words, statuses=(2,)).stdout)
 
