@@ -20,7 +20,7 @@
 /* The answers for 64 offsets. Offsets may leap, so only the blocks with an answer exist. */
 struct answer_block {
 	int64_t number;
-	uint16_t answers[64]; /* 0: unknown. Else mark_of() the record, plus 1 if it matches */
+	uint16_t answers[64]; /* 0: unknown. Else record_mark() the record, plus 1 if it matches */
 };
 
 struct where_states {
@@ -49,7 +49,7 @@ struct where_states {
 /* ---- answers ---- */
 
 /* A damaged log can have two records at one offset, of which the replay has applied only one. */
-static uint16_t mark_of(const struct kmeta_record *record)
+static uint16_t record_mark(const struct kmeta_record *record)
 {
 	return (uint16_t)(table_hash(0, record->value.data, record->value.size) << 2 | 2);
 }
@@ -67,7 +67,7 @@ static bool keep_answer(struct where_states *s, const struct kmeta_record *recor
 		                        (struct answer_block){ .number = number });
 	if (has_room && s->answers.at[s->answers.count - 1].number == number)
 		s->answers.at[s->answers.count - 1].answers[record->offset & 63] =
-			mark_of(record) | (truth == TRUTH_TRUE);
+			record_mark(record) | (truth == TRUTH_TRUE);
 	pthread_mutex_unlock(&s->lock);
 	return has_room;
 }
@@ -82,7 +82,7 @@ enum truth where_states_judge(struct where_states *s, const struct kmeta_record 
 	if (count && s->answers.at[count - 1].number == record->offset >> 6)
 		answer = s->answers.at[count - 1].answers[record->offset & 63];
 	pthread_mutex_unlock(&s->lock);
-	return (answer & ~1) == mark_of(record) ? truth_of(answer & 1) : TRUTH_UNKNOWN;
+	return (answer & ~1) == record_mark(record) ? truth_of(answer & 1) : TRUTH_UNKNOWN;
 }
 
 /* END: the state lacks the entity, or the change has none of the fields. */
