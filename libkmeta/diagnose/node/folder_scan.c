@@ -222,13 +222,12 @@ static bool is_sparse(const struct folder_scan *scan, struct segment segment)
 }
 
 /*
- * Sets "gaps", and returns the range from the first to the last gap of any kind. A segment whose end is
- * unknown proves nothing: retention may just have deleted it.
+ * Sets "gaps", and what "end" has about them. A segment whose end is unknown proves nothing: retention
+ * may just have deleted it.
  */
-static struct offset_range find_gaps(struct folder_scan *scan)
+static void find_gaps(struct folder_scan *scan, struct folder_end *end)
 {
-	struct offset_range all = { 0 };
-	bool is_compacted = scan->swap_start, is_cut = false;
+	bool is_cut = false;
 
 	for (size_t n = 0; n + 1 < scan->count; n++) {
 		struct segment *s = &scan->segments[n];
@@ -240,15 +239,16 @@ static struct offset_range find_gaps(struct folder_scan *scan)
 		is_cut |= s->is_corrupt && s->is_unsynced;
 		if (gap.start < 0 || range_is_empty(gap))
 			continue;
-		is_compacted = is_compacted || is_sparse(scan, *s) || is_sparse(scan, s[1]);
-		all = (struct offset_range){ all.end ? all.start : gap.start, gap.end };
+		end->is_sparse = end->is_sparse || scan->swap_start || is_sparse(scan, *s) ||
+		                 is_sparse(scan, s[1]);
+		end->gap =
+			(struct offset_range){ end->gap.end ? end->gap.start : gap.start, gap.end };
 		if (!is_cut)
 			buffer_add(&scan->gaps, &gap, sizeof(gap));
 	}
 	scan->failed |= scan->gaps.failed;
-	if (is_compacted)
+	if (end->is_sparse)
 		scan->gaps.size = 0;
-	return all;
 }
 
 /* After copytruncate, Kafka writes on behind zeros, so the tail looks sound. A torn tail is no such loss. */
@@ -285,7 +285,7 @@ struct folder_end folder_scan_tail(struct folder_scan *scan)
 	                    : scan->segments->base;
 	for (size_t n = 0; n < scan->count; n++)
 		end.bytes += scan->segments[n].size;
-	end.gap = find_gaps(scan);
+	find_gaps(scan, &end);
 	end_at_batch(&end, find_last_batch(scan, scan->count),
 	             scan->segments[scan->count - 1].base);
 	end.is_rotated = scan->last_orphan > end.offset || has_broken_rotated_segment(scan);

@@ -41,6 +41,7 @@ struct folder_end {
 	bool has_no_segment; /* "offset" is then unknown, since a copy may have left them out */
 	bool has_remains;    /* an index or a producer snapshot shows that it is no such copy */
 	bool has_hole;       /* Kafka keeps the batches after a corrupt one */
+	bool is_sparse;  /* a segment beside a gap lacks offsets inside, or is being compacted */
 	bool is_rotated; /* the segment of a rotated file is empty, corrupt, or gone from the end */
 	/* From the first to the last offset that is missing between two segments. */
 	struct offset_range gap;
@@ -95,7 +96,7 @@ struct folder_scan {
 	struct offset_range lost; /* as in struct folder_end */
 	/*
 	 * From folder_scan_tail(): each struct offset_range that is missing between two segments. None if
-	 * a segment beside one is sparse, since compaction may then have left them all.
+	 * the folder is sparse, since compaction may then have left them all.
 	 */
 	struct kmeta_buffer gaps;
 	bool has_remains, has_rotated, failed;

@@ -339,7 +339,9 @@ static bool shows_compaction(const struct judging *j, const struct replica *repl
 	const struct folder *folder = replica->folder;
 	const struct config *file = configs_of_node(replica->disk->configs, replica->disk->node.id);
 
-	return folder->is_cleaned || (!range_is_empty(folder->tail.gap) && !folder->gaps.count) ||
+	if (j->topic && folder->has_id && memcmp(folder->topic_id, j->topic->id, IMAGE_ID) != 0)
+		return false;
+	return folder->is_cleaned || folder->tail.is_sparse ||
 	       (folder->gaps.count && topic_is_compacted(j->image, file, replica->topic));
 }
 

@@ -37,8 +37,10 @@ def test_a_segment_that_was_deleted_with_its_index_stops_the_start():
     refusal = kmeta('verify', '--before-start', '--json', 'node-3', statuses=(1,))
     assert 'between offsets 2 and 2 are missing' in refusal.stdout
     restore, accept = summary_in(refusal)['steps']
-    assert restore['text'].endswith('they are lost') and 'fetches all of it again' in restore['text']
+    assert 'kafka-delete-records.sh' in restore['text'] and 'fetches all of it again' in restore['text']
     kmeta('verify', '--before-start', f'--accept-start={accept["code"]}', 'node-3')
+    made.write_offsets(Path('node-3/log-start-offset-checkpoint'), {('orders', 0): 3})
+    kmeta('verify', '--before-start', 'node-3')
 
 
 def test_an_emptied_segment_is_a_gap_too():
@@ -115,6 +117,24 @@ def test_a_torn_segment_at_which_kafka_ends_the_log_is_no_gap():
     for suffix in '.log', '.index':
         segment(2).with_suffix(suffix).unlink()
     kmeta('verify', '--before-start', 'node-3')
+
+
+def test_a_sparse_directory_of_an_earlier_topic_excuses_no_gap():
+    write_broker(3, GAP)
+    skip_an_offset_before_the_gap()
+    Path('node-3/orders-0').rename('earlier')
+    Path('earlier/partition.metadata').write_text(f'version: 0\ntopic_id: {made.text_of(b"e" * 16)}')
+    write_broker(3, GAP)
+    Path('earlier').rename(f'node-3/orders-0.{"a" * 32}-stray')
+    assert 'between offsets 2 and 2' in kmeta('verify', '--before-start', 'node-3', statuses=(1,)).stdout
+
+
+def test_a_torn_segment_of_another_partition_excuses_no_gap():
+    write_broker(3, GAP)
+    Path('node-3/.kafka_cleanshutdown').unlink()
+    torn = shutil.copytree('node-3/orders-0', Path('node-3/orders-1')) / f'{1:020}.log'
+    torn.write_bytes(torn.read_bytes() + made.message(2, 0, -1)[:-3])
+    assert 'between offsets 2 and 2' in kmeta('verify', '--before-start', 'node-3', statuses=(1,)).stdout
 
 
 def test_an_archive_without_the_list_of_gaps_gives_no_alarm():
