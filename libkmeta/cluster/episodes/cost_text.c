@@ -70,14 +70,13 @@ static void put_lasting_spans(struct cost_text *t, const struct spans *spans)
 }
 
 /* False: all of these may be of an earlier cause, so nothing was appended. */
-static bool put_cost_count(struct kmeta_buffer *out, const struct draft *d, const struct cost *cost,
-                           int64_t count, bool is_of_replicas)
+static bool put_cost_count(struct kmeta_buffer *out, const struct draft *d, int64_t count,
+                           int64_t unproven, bool is_of_replicas)
 {
-	if (count <= cost->unproven)
+	if (count <= unproven)
 		return false;
 	buffer_text(out, "; ");
-	count_put(out,
-	          (struct count){ count - cost->unproven, d->is_count_bound || cost->unproven },
+	count_put(out, (struct count){ count - unproven, d->is_count_bound || unproven },
 	          is_of_replicas ? "replica" : "partition",
 	          is_of_replicas ? "replicas" : "partitions");
 	return true;
@@ -92,7 +91,7 @@ static bool knows_durations(const struct draft *d, const struct cost *cost)
 
 static void put_lasting_downtime(struct cost_text *t, const struct cost *cost, const char *state)
 {
-	if (!put_cost_count(t->out, t->draft, cost, cost->open, false))
+	if (!put_cost_count(t->out, t->draft, cost->open, cost->open_unproven, false))
 		return;
 	buffer_format(t->out, " still %s", state);
 	if (knows_durations(t->draft, cost))
@@ -110,7 +109,7 @@ static void put_ended_downtime(struct cost_text *t, const struct cost *cost, con
 
 	if (is_repeated && count > 1 && !d->is_count_bound && !cost->unproven)
 		buffer_format(out, "; up to %s", form_count(count, "partition").at);
-	else if (!put_cost_count(out, d, cost, count, false))
+	else if (!put_cost_count(out, d, count, cost->unproven, false))
 		return;
 	buffer_format(out, " %s", state);
 	if (knows_durations(d, cost))
@@ -179,7 +178,8 @@ static void put_replicas_behind(struct kmeta_buffer *out, const struct draft *d)
 	    (d->tallies[TALLY_SHUTDOWNS] || draft_is_full_restart(d) || draft_has_lasting_lag(d) ||
 	     behind->peak <= below || (below && a->has_many_behind)))
 		return;
-	if (put_cost_count(out, d, behind, behind->open ? behind->open : behind->peak,
+	if (put_cost_count(out, d, behind->open ? behind->open : behind->peak,
+	                   behind->open ? behind->open_unproven : behind->unproven,
 	                   a->has_many_behind))
 		buffer_format(out, " %s%s", behind->open ? "still " : "",
 		              a->has_many_behind ? "out of sync" : "under-replicated");

@@ -94,7 +94,10 @@ static void book_beginning(struct episodes *s, struct draft *d, const struct tur
 		                    (struct time_doubt){ s->ledger.lead, !s->ledger.lead });
 	if (owner != d)
 		draft_reach(owner, s->event->last_offset, s->event->last_time);
-	owner->account.of[turn->kind].unproven += is_unproven_turn(s->event, turn);
+	if (is_unproven_turn(s->event, turn)) {
+		owner->account.of[turn->kind].unproven++;
+		owner->account.of[turn->kind].open_unproven++;
+	}
 	ledger_begin(&s->ledger, &owner->account, turn);
 }
 

@@ -313,12 +313,18 @@ struct time_doubt episodes_doubt(const struct episodes *s, enum kmeta_downtime_k
 
 enum { SEVERITIES = KMETA_ERROR + 1, EPISODE_RANKS = 2 * SEVERITIES + 1 };
 
-/* A deleted topic has lost its records, so only an incident with an error outranks it. */
-static unsigned rank_of_episode(const struct episode *e)
+/*
+ * A deleted topic has lost its records, so only an incident with an error outranks it. Automation
+ * deletes many, though, and they must leave room for the other incidents. "deletions" counts them.
+ */
+static unsigned rank_of_episode(const struct episode *e, size_t *deletions)
 {
+	enum { PREFERRED_DELETIONS = 3 };
+
 	if (e->is_incident && e->severity == KMETA_ERROR)
 		return EPISODE_RANKS - 1;
-	if (e->events[KMETA_CAUSE_TOPIC_DELETED] || e->events[KMETA_CAUSE_TOPIC_MADE_AGAIN])
+	if ((e->events[KMETA_CAUSE_TOPIC_DELETED] || e->events[KMETA_CAUSE_TOPIC_MADE_AGAIN]) &&
+	    (*deletions)++ < PREFERRED_DELETIONS)
 		return EPISODE_RANKS - 2;
 	return (e->is_incident ? SEVERITIES : 0U) + e->severity;
 }
@@ -328,10 +334,10 @@ size_t episodes_limit(struct episodes *s, size_t most)
 	size_t count = 0;
 
 	for (unsigned rank = EPISODE_RANKS; rank-- > 0;)
-		for (size_t i = 0; i < s->count; i++) {
+		for (size_t i = 0, deletions = 0; i < s->count; i++) {
 			struct episode *e = &s->shown[i]->episode;
 
-			if (!e->is_routine && rank_of_episode(e) == rank)
+			if (!e->is_routine && rank_of_episode(e, &deletions) == rank)
 				e->is_left_out = count++ >= most;
 		}
 	return count - MIN(count, most);

@@ -54,6 +54,7 @@ void account_merge(struct account *into, struct account *from)
 
 		cost->open += from->of[kind].open;
 		cost->unproven += from->of[kind].unproven;
+		cost->open_unproven += from->of[kind].open_unproven;
 		cost->peak = MAX(cost->open, MAX(cost->peak, from->of[kind].peak));
 		if (from->beside == into)
 			cost->peak = MAX(cost->peak, from->of[kind].joint_peak);
@@ -215,12 +216,14 @@ void ledger_begin(struct ledger *l, struct account *owner, const struct turn *tu
 static void end_interval(struct interval *i, int64_t count, int64_t time)
 {
 	struct account *owner = i->owner;
+	struct cost *cost = &owner->of[i->kind];
 
-	owner->of[i->kind].open -= count;
+	cost->open -= count;
+	cost->open_unproven = MIN(cost->open_unproven, cost->open);
 	i->count -= count;
 	if (i->count)
 		return;
-	measure_interval(&owner->of[i->kind].ended, i, 1, time);
+	measure_interval(&cost->ended, i, 1, time);
 	if (i->kind != INTERVAL_THROTTLE)
 		owner->end_time = MAX(owner->end_time, time);
 	set_interval_owner(i, NULL);

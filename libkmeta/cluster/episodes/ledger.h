@@ -15,6 +15,7 @@ struct spans {
 struct cost {
 	int64_t open, peak;
 	int64_t unproven;            /* of those that began, so many may be of an earlier cause */
+	int64_t open_unproven;       /* at most so many of them are open */
 	int64_t joint_peak;          /* together with the account "beside" */
 	struct spans ended, lasting; /* ledger_close() measures the open ones as "lasting" */
 };

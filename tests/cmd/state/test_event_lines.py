@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """The lines of a report's events say only what is true."""
+import itertools
 import re
 import struct
 from pathlib import Path
 
 from kit import aging, made
-from kit.batches import batch
+from kit.batches import TIME, batch
 from kit.commands import TESTDATA, kmeta, kmeta_json
 
 A = bytes([1]) * 16
@@ -90,6 +91,23 @@ def test_a_ticket_has_room_for_a_deleted_topic():
     write_logs(*(made.config(2, 'orders', f'key.{number}', '1') for number in range(70)), made.remove_topic(A))
     said = kmeta('report', '-o', 'markdown', f'--since={START}', 'whole').stdout
     assert 'topic orders: deleted' in said and 'more; use -o text' in said
+
+
+def test_many_deleted_topics_leave_room_for_an_incident():
+    topics = {bytes([number + 2]) * 16: first + second for number, (first, second) in enumerate(itertools.product(
+        ['pay', 'log', 'usr', 'ads', 'geo', 'crm'], ['ments', 'stream', 'feed', 'data', 'sink', 'queue', 'bus', 'hub']))}
+    values = [*FIRST, *(made.topic(name, uuid) for uuid, name in topics.items()),
+              *(made.partition(uuid, 0, [1], [1], 0) for uuid in topics)]
+    later = [*map(made.remove_topic, topics), made.partition_change(A, 0, isr=[1, 2])]
+    made.write_metadata(Path('node'), f'{0:020}.log', batch(values) + b''.join(
+        batch([each], offset=len(values) + n, time=TIME + 7200000 * (n + 1)) for n, each in enumerate(later)))
+    said = kmeta('report', '-o', 'markdown', 'node').stdout
+    assert 'topic payments: deleted' in said and '(ongoing) broker 3 fell out of sync' in said
+
+
+def test_a_known_shrink_after_an_unknown_one_is_counted():
+    write_logs(*(made.partition_change(A, number, isr=isr) for isr in ([1, 2], [1, 2, 3], [1, 2]) for number in (0, 1)))
+    assert 'at least 2 partitions still under-replicated' in kmeta('report', 'aged').stdout
 
 
 def test_a_start_that_repeats_the_cordoned_directories_is_routine():
