@@ -443,6 +443,19 @@ def check_logs(node, rand, top):
         assert (got.status, got.objects[0]['differ']) == (2, False)
 
 
+def check_listed_changes(got, wanted):
+    """After retention, the changes with unknown values are only counted, and a topic may lack its name."""
+    if b'not listed' not in got.messages:
+        assert ([(x['change'], x['entity'] == 'token' or key_of(x)) for x in got.objects] ==
+                [(x['change'], x['entity'] == 'token' or key_of(x)) for x in wanted])
+        return
+
+    def identity(change):
+        key = {name: value for name, value in change['key'].items() if name != 'topic'}
+        return change['change'], change['entity'], change['entity'] == 'token' or str(key)
+    assert set(map(identity, got.objects)) <= set(map(identity, wanted))
+
+
 def check_diff(node, rand):
     points = Points(node, rand)
     a, b, c = points.draw(), points.draw(), points.draw()
@@ -475,8 +488,7 @@ def check_diff(node, rand):
     got = ask('--json')
     if got.status < 2 or not points.may_be_unknown(node, a, b):
         if not by_name and not node.has('contradicting snapshot') and not (points.first and '--partial' in ways):
-            assert ([(x['change'], x['entity'] == 'token' or key_of(x)) for x in got.objects] ==
-                    [(x['change'], x['entity'] == 'token' or key_of(x)) for x in wanted])
+            check_listed_changes(got, wanted)
         # A topic that never occurs, or its partition count, gives status 1.
         assert got.status == int(bool(got.objects)) or (not got.objects and 'topic' in ''.join(filters))
     if not is_range:

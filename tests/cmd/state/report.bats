@@ -640,9 +640,9 @@ acts() {
 	long_test
 	cd "$BATS_TEST_TMPDIR"
 	"$KMETA_BIN/tests/churn" 36 .
-	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed -n '/^Events$/,/^More details$/p' >several
+	"$KMETA_BIN/kmeta-report" --verbose 00000000000000000000.log | sed '/^More details$/q; /^0*\.log$/d' >several
 	# A pipe is read by one thread.
-	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed -n '/^Events$/,/^More details$/p' >one
+	cat 00000000000000000000.log | "$KMETA_BIN/kmeta-report" --verbose - | sed '/^More details$/q; /^-$/d' >one
 	[ "$(wc -l <one)" -gt 1000 ]
 	diff one several
 }
