@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* guard.c: holds each replica that may lead against what any folder has acknowledged. */
 #include "diagnose/node/guard.h"
+#include "cluster/state/health.h"
 
 #include <sys/param.h>
 
@@ -137,19 +138,14 @@ static void guard_partition(struct guarding *g, const struct kmeta_image *state,
 	const struct topic *topic = image_topic(state, witness->topic_id);
 	const struct partition *partition =
 		topic ? image_partition(state, topic, witness->partition) : NULL;
-	struct kmeta_bytes brokers;
 
 	if (!partition) {
 		object_to_start(g, &(struct objection){ .witness = witness });
 		return;
 	}
-	brokers = partition_numbers(partition, PARTITION_REPLICAS);
-	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
-		const int32_t broker = wire_at32(brokers, at);
-
+	FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
 		if (replica_may_lead(partition, broker))
 			guard_replica(g, partition, broker);
-	}
 }
 
 size_t guard_check(const struct replicas *given, struct disk_list disks,

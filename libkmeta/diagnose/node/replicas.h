@@ -123,11 +123,17 @@ struct replicas {
 	bool has_read_past, has_all_history;
 };
 
-/* Counts on into the missing ones. */
-static inline struct replica *replica_at(const struct replicas *r, size_t n)
+static inline struct replica *replicas_next(const struct replicas *r, size_t *next)
 {
-	return n < r->count ? &r->at[n] : &r->missing[n - r->count];
+	const size_t n = (*next)++;
+
+	if (n < r->count)
+		return &r->at[n];
+	return n - r->count < r->missing_count ? &r->missing[n - r->count] : nullptr;
 }
+
+/* Runs through the folders, and then through the missing ones. FOR_EACH_IN() leaves those out. */
+#define FOR_EACH_REPLICA(name, r) FOR_EACH_BY(replicas_next, struct replica, name, r)
 
 static inline bool replica_has_error(const struct replica *replica)
 {
@@ -151,6 +157,13 @@ int replica_order(const void *one, const void *other);
 
 /* Returns the index of the first folder of a partition, or of what would follow it. */
 size_t replicas_find(const struct replicas *r, const struct replica *wanted);
+
+/* Runs through the folders that have the topic name and the partition of "wanted". */
+/* NOLINTBEGIN(bugprone-macro-parentheses): it declares the name */
+#define FOR_EACH_OF_PARTITION(name, r, wanted)                          \
+	for (struct replica *name = (r)->at + replicas_find(r, wanted); \
+	     name < (r)->at + (r)->count && !replica_order(name, wanted); name++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* False for a disk that was named before, or whose folders do not count. */
 bool replicas_have_disk(const struct replicas *r, size_t number);

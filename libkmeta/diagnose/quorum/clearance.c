@@ -219,7 +219,6 @@ static bool is_live_replica(const struct comparison *m, const struct partition *
  */
 static bool cannot_be_elected(const struct comparison *m, const struct partition *p)
 {
-	const struct kmeta_bytes brokers = partition_numbers(p, PARTITION_REPLICAS);
 	bool has_live = false, awaits_other = false;
 
 	if (partition_lists(p, PARTITION_ISR, m->node) ||
@@ -227,9 +226,7 @@ static bool cannot_be_elected(const struct comparison *m, const struct partition
 	    (m->was_shut_down && partition_lists(p, PARTITION_ELR, m->node)) ||
 	    topic_elects_unclean(m->live, m->q->asked->configs, topic_name(p->topic)))
 		return false;
-	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
-		const int32_t broker = wire_at32(brokers, at);
-
+	FOR_EACH_BROKER (broker, partition_numbers(p, PARTITION_REPLICAS)) {
 		has_live |= broker != m->node && is_live_replica(m, p, broker);
 		awaits_other |= broker != m->node && replica_may_lead(p, broker);
 	}
@@ -267,10 +264,7 @@ static void add_dependent(const struct comparison *m, struct dependents *d,
 /* A refusal without the quorum names these in its findings. An empty node has none. */
 static void accept_named_partitions(struct comparison *m)
 {
-	const struct replicas *r = &m->q->replicas;
-
-	for (size_t n = 0; n < r->count + r->missing_count; n++) {
-		const struct replica *at = replica_at(r, n);
+	FOR_EACH_REPLICA (at, &m->q->replicas) {
 		const uint64_t hash = hash_partition(at->topic, at->partition);
 
 		if (at->code != KMETA_SOUND)

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* proof.c: says whether the given disks are all that count, and whether they are of one moment. */
+#include "cluster/state/health.h"
 #include "diagnose/quorum/quorum.h"
 
 static void note_absent_brokers(struct quorum *q, const struct partition *partition,
                                 const struct node_set *given)
 {
-	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
-
-	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)
-		if (!node_set_has(given, wire_at32(brokers, at))) {
-			node_set_add(&q->unseen, wire_at32(brokers, at));
+	FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
+		if (!node_set_has(given, broker)) {
+			node_set_add(&q->unseen, broker);
 			q->proof.lacks_brokers = true;
 		}
 }
@@ -66,13 +65,12 @@ static bool is_cured_by_leader(const struct quorum *q, const struct replica *rep
 static bool explains_partitions(const struct quorum *q,
                                 bool (*explains)(const struct quorum *, const struct replica *))
 {
-	const struct replicas *r = &q->replicas;
 	bool has_error = false;
 
-	for (size_t n = 0; n < r->count + r->missing_count; n++) {
-		if (replica_has_error(replica_at(r, n)) && !explains(q, replica_at(r, n)))
+	FOR_EACH_REPLICA (at, &q->replicas) {
+		if (replica_has_error(at) && !explains(q, at))
 			return false;
-		has_error |= replica_has_error(replica_at(r, n));
+		has_error |= replica_has_error(at);
 	}
 	return has_error;
 }

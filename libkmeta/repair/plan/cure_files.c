@@ -479,8 +479,8 @@ bool cure_lost_segments(struct plan *p, const struct quorum *q, const struct dis
 
 static bool lacks_only_segments(const struct replicas *r, const struct disk *disk)
 {
-	for (size_t n = 0; n < r->count + r->missing_count; n++)
-		if (replica_at(r, n)->disk == disk && replica_lacks_newest(replica_at(r, n)))
+	FOR_EACH_REPLICA (at, r)
+		if (at->disk == disk && replica_lacks_newest(at))
 			return false;
 	return true;
 }

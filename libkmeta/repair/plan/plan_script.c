@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "cluster/state/health.h"
 #include "cluster/state/image.h"
 #include "core/base/byte_set.h"
 #include "core/base/quote.h"
@@ -243,12 +244,9 @@ static void put_replicas(struct kmeta_buffer *out, const struct topic *topic)
 		return;
 	}
 	buffer_text(out, "' ");
-	FOR_EACH_PARTITION (partition, topic) {
-		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
-
-		for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)
-			buffer_format(out, "%d:%d ", wire_at32(brokers, at), partition->id);
-	}
+	FOR_EACH_PARTITION (partition, topic)
+		FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
+			buffer_format(out, "%d:%d ", broker, partition->id);
 	buffer_char(out, '\'');
 }
 

@@ -2,6 +2,7 @@
 /* start_advice.c: the steps for a node that may not start. */
 #include "repair/plan/start_advice.h"
 
+#include "cluster/state/health.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
@@ -113,13 +114,13 @@ static bool add_in_sync(const struct kmeta_image *state, const struct replica *r
 	const struct topic *topic = image_topic(state, replica->topic_id);
 	const struct partition *p =
 		topic ? image_partition(state, topic, replica->partition) : NULL;
-	const struct kmeta_bytes isr =
-		p ? partition_numbers(p, PARTITION_ISR) : (struct kmeta_bytes){ 0 };
 	bool has_other = false;
 
-	for (size_t at = 0; at < isr.size / sizeof(int32_t); at++)
-		if (wire_at32(isr, at) != replica->disk->node.id) {
-			node_set_insert(brokers, wire_at32(isr, at));
+	if (!p)
+		return false;
+	FOR_EACH_BROKER (broker, partition_numbers(p, PARTITION_ISR))
+		if (broker != replica->disk->node.id) {
+			node_set_insert(brokers, broker);
 			has_other = true;
 		}
 	return has_other;
@@ -131,13 +132,10 @@ static bool add_in_sync(const struct kmeta_image *state, const struct replica *r
  */
 static bool find_keepers(const struct quorum *q, struct node_set *brokers)
 {
-	const struct replicas *r = &q->replicas;
-
 	if (!q->state || !entities_have_feature(q->state, ELR_FEATURE) || quorum_is_only_voter(q) ||
 	    quorum_find_lost_segments(q, NULL) || quorum_has_clean_shutdown_file(q))
 		return false;
-	for (size_t n = 0; n < r->count + r->missing_count; n++) {
-		const struct replica *at = replica_at(r, n);
+	FOR_EACH_REPLICA (at, &q->replicas) {
 		const bool is_unflushed = at->verdict == FOLDER_UNFLUSHED;
 
 		if (is_unflushed && at->is_only_replica)
@@ -201,8 +199,8 @@ static size_t count_lost_replicas(const struct replicas *r, bool is_only)
 {
 	size_t count = 0;
 
-	for (size_t n = 0; n < r->count + r->missing_count; n++)
-		count += is_lost_replica(replica_at(r, n), is_only);
+	FOR_EACH_REPLICA (at, r)
+		count += is_lost_replica(at, is_only);
 	return count;
 }
 
@@ -268,11 +266,11 @@ static bool has_only_lost_replicas(const struct quorum *q)
 
 static void put_lost_partitions(struct kmeta_buffer *out, const struct replicas *r)
 {
-	for (size_t n = 0; n < r->count + r->missing_count; n++)
-		if (is_lost_replica(replica_at(r, n), false))
+	FOR_EACH_REPLICA (at, r)
+		if (is_lost_replica(at, false))
 			IN_OBJECT (out, NULL) {
-				member_bytes(out, "topic", replica_at(r, n)->topic);
-				member_number(out, "partition", replica_at(r, n)->partition);
+				member_bytes(out, "topic", at->topic);
+				member_number(out, "partition", at->partition);
 			}
 }
 

@@ -7,6 +7,7 @@
  */
 #include <stdlib.h>
 
+#include "cluster/state/health.h"
 #include "cluster/state/walk.h"
 #include "core/base/path.h"
 #include "core/base/quote.h"
@@ -55,18 +56,14 @@ static const struct partition *find_waiting_partition(const struct kmeta_image *
 static bool add_unseen_leaders(struct node_set *unseen, const struct recovery *s,
                                const struct partition *partition)
 {
-	const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 	bool has_any = false;
 
-	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
-		const int32_t broker = wire_at32(brokers, at);
-
+	FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
 		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
 		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen) {
 			node_set_insert(unseen, broker);
 			has_any = true;
 		}
-	}
 	return has_any;
 }
 

@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 
+#include "cluster/state/health.h"
 #include "cluster/state/walk.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
@@ -41,9 +42,8 @@ static bool has_folder_of_replica(const struct replicas *all, const struct parti
 	const struct replica wanted = { .topic = topic_name(partition->topic),
 		                        .partition = partition->id };
 
-	for (size_t n = replicas_find(all, &wanted);
-	     n < all->count && !replica_order(&all->at[n], &wanted); n++)
-		if (all->at[n].is_used && all->at[n].disk->node.id == broker)
+	FOR_EACH_OF_PARTITION (at, all, &wanted)
+		if (at->is_used && at->disk->node.id == broker)
 			return true;
 	return false;
 }
@@ -52,16 +52,13 @@ static bool has_folder_of_replica(const struct replicas *all, const struct parti
 static void look_for_replicas(struct witness *w, const struct replicas *all,
                               const struct topic *topic)
 {
-	FOR_EACH_PARTITION (partition, topic) {
-		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
-
-		for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)
-			if (!has_folder_of_replica(all, partition, wire_at32(brokers, at))) {
+	FOR_EACH_PARTITION (partition, topic)
+		FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
+			if (!has_folder_of_replica(all, partition, broker)) {
 				w->lack = WITNESS_BROKER_MISSING;
-				w->broker = wire_at32(brokers, at);
+				w->broker = broker;
 				return;
 			}
-	}
 }
 
 static void hear_broker(struct witness *w, const struct kmeta_merge *merge, struct disk_list disks,
