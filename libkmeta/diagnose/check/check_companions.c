@@ -10,6 +10,7 @@
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
+#include "diagnose/node/disk.h"
 #include "diagnose/node/rotated.h"
 
 enum {
@@ -96,8 +97,7 @@ static void report_rotated(struct companions *c, const char *path)
 /* Kafka writes on to a renamed segment. After a crash, no producer snapshot shows how far. */
 static void check_rotated(struct companions *c)
 {
-	const struct logdir_file *newest =
-		c->segments->count ? &c->segments->at[c->segments->count - 1] : NULL;
+	const struct logdir_file *newest = newest_file(c->segments);
 	struct logdir_files candidates = { 0 };
 	struct stat st;
 

@@ -97,9 +97,6 @@ bool check_directory_is_judged(const struct check_directory *d);
 /* True for a snapshot by itself, if a release was asked for. */
 bool check_directory_is_judged_snapshot(const struct check_directory *d);
 
-/* The end offset of the newest checkpoint. 0: there is none. */
-int64_t check_directory_base(const struct check_directory *d);
-
 /* True if Kafka deleted a file before it was read, or if an election may have caused a finding. */
 bool check_directory_is_stale(const struct check_directory *d);
 

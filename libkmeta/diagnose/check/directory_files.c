@@ -222,10 +222,3 @@ bool check_directory_is_stale(const struct check_directory *d)
 			return true;
 	return d->is_directory && has_raced_election(d);
 }
-
-int64_t check_directory_base(const struct check_directory *d)
-{
-	const struct logdir_files *checkpoints = &d->dir.checkpoints;
-
-	return checkpoints->count ? checkpoints->at[checkpoints->count - 1].offset : 0;
-}

@@ -135,9 +135,7 @@ static void guard_replica(struct guarding *g, const struct partition *partition,
 static void guard_partition(struct guarding *g, const struct kmeta_image *state,
                             const struct replica *witness)
 {
-	const struct topic *topic = image_topic(state, witness->topic_id);
-	const struct partition *partition =
-		topic ? image_partition(state, topic, witness->partition) : NULL;
+	const struct partition *partition = replica_partition(state, witness);
 
 	if (!partition) {
 		object_to_start(g, &(struct objection){ .witness = witness });

@@ -76,8 +76,7 @@ static enum kmeta_status read_metadata(struct overview *r, const struct logdir *
 	if (dir->segments.count)
 		status = r->known ? overview_take_extent(r) : overview_measure_log(r, dir->path);
 	if (status == KMETA_OK && dir->checkpoints.count)
-		status = overview_begin_at_snapshot(
-			r, &dir->checkpoints.at[dir->checkpoints.count - 1]);
+		status = overview_begin_at_snapshot(r, newest_file(&dir->checkpoints));
 	/* The verifier's replay is that of Kafka, which begins at the newest snapshot. */
 	if (status == KMETA_OK && r->known)
 		status = last_election_recall(r->known->image, dir->path, nullptr, r->why);

@@ -203,6 +203,10 @@ bool replica_is_last_copy(const struct replicas *r, const struct kmeta_image *st
 /* True if the state gives the partition to the node of the folder, or if that node is unknown. */
 bool replica_is_in(const struct replica *replica, const struct partition *partition);
 
+/* Returns the partition with the topic ID and the number of a replica, or NULL. "state" may be NULL. */
+const struct partition *replica_partition(const struct kmeta_image *state,
+                                          const struct replica *replica);
+
 /* True if an array of brokers has this one. */
 bool partition_lists(const struct partition *partition, enum partition_array array, int32_t id);
 

@@ -52,9 +52,7 @@ static int64_t end_of_torn_batch(const struct kmeta_finding *cut, int64_t base_o
 /* Kafka writes a producer snapshot only after a whole batch, as it does on a clean stop. */
 static bool was_batch_whole(const struct disk *disk, int64_t base_offset)
 {
-	const struct logdir_files *snapshots = &disk->files.checkpoints;
-	const int64_t kept =
-		MAX(base_offset, snapshots->count ? snapshots->at[snapshots->count - 1].offset : 0);
+	const int64_t kept = MAX(base_offset, newest_snapshot_end(&disk->files));
 	struct kmeta_finding ignored; /* then the batch does not count as torn */
 	struct companion_files files;
 	bool was = companion_files_list(&files, disk->files.path, &ignored) != KMETA_OK;
@@ -80,15 +78,14 @@ static bool is_last_batch_written(const struct disk *disk, const struct kmeta_fi
 
 void standing_judge_torn_end(struct standing *s, const struct disk *disk)
 {
-	const struct logdir_files *segments = &disk->files.segments;
-	const char *last = segments->count ? segments->at[segments->count - 1].path : NULL;
+	const struct logdir_file *last = newest_file(&disk->files.segments);
 	const struct kmeta_finding *cut = NULL;
 	size_t faults = 0;
 
 	FOR_EACH_IN (const struct kmeta_finding, f, &s->faults) {
-		if (!last || may_show_more_loss(f, last))
+		if (!last || may_show_more_loss(f, last->path))
 			return;
-		if (f->code == KMETA_TRUNCATED && !strcmp(f->file, last))
+		if (f->code == KMETA_TRUNCATED && !strcmp(f->file, last->path))
 			cut = f;
 		faults += kmeta_code_severity(f->code) == KMETA_ERROR || f->code == KMETA_BAD_INDEX;
 	}

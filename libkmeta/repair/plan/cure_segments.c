@@ -372,13 +372,12 @@ static void put_decompressions(struct plan *p, const struct disk *disk,
 /* Kafka writes on to the segment that gzip has deleted. Only a clean stop records where it ended. */
 static bool may_lack_later_records(struct plan *p, const struct disk *disk)
 {
-	const struct logdir_files *segments = &disk->files.segments;
+	const struct logdir_file *newest = newest_file(&disk->files.segments);
 	struct kmeta_finding why = { 0 };
 	struct companion_files files;
 	bool may;
 
-	if (!disk->home || !segments->count ||
-	    !logdir_decompressing_command(segments->at[segments->count - 1].path))
+	if (!disk->home || !newest || !logdir_decompressing_command(newest->path))
 		return false;
 	may = companion_files_list(&files, disk->files.path, &why) != KMETA_OK || files.has_run;
 	FOR_EACH_IN (const struct companion_file, file, &files)

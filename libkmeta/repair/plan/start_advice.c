@@ -111,9 +111,7 @@ static void advise_comparing(struct plan *p)
 static bool add_in_sync(const struct kmeta_image *state, const struct replica *replica,
                         struct node_set *brokers)
 {
-	const struct topic *topic = image_topic(state, replica->topic_id);
-	const struct partition *p =
-		topic ? image_partition(state, topic, replica->partition) : NULL;
+	const struct partition *p = replica_partition(state, replica);
 	bool has_other = false;
 
 	if (!p)
