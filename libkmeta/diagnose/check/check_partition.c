@@ -8,17 +8,15 @@
 
 #include <string.h>
 
+#include "cluster/state/health.h"
 #include "core/base/buffer.h"
 #include "core/base/wire.h"
+#include "diagnose/node/replicas.h"
 
 enum {
-	ID = 4,         /* the size of a node's id */
-	FEW = 32,       /* compare arrays of up to so many ids */
-	RESERVED = 100, /* DirectoryId: lower ids are reserved ... */
-	MEANINGFUL = 2, /* ... and only those up to this one are used */
+	ID = 4,   /* the size of a node's id */
+	FEW = 32, /* compare arrays of up to so many ids */
 };
-
-/* ---- arrays of ids ---- */
 
 /* ---- arrays of a partition ---- */
 
@@ -170,11 +168,6 @@ static void check_partition_epochs(const struct partition_check *c, const struct
 
 /* ---- directories: Kafka's DirectoryId ---- */
 
-static bool is_reserved(const uint8_t *directory)
-{
-	return bytes_are_zero(directory, IMAGE_ID - 1) && directory[IMAGE_ID - 1] < RESERVED;
-}
-
 /* True if the replica had this directory before. */
 static bool had_directory(const struct partition_check *c, const uint8_t *id,
                           const uint8_t *directory)
@@ -199,8 +192,8 @@ static void check_directories(const struct partition_check *c, const struct part
 		const uint8_t *directory = directories.data + i * IMAGE_ID;
 		const int32_t broker = (int32_t)wire_get32(id);
 
-		if (is_reserved(directory)) {
-			if (directory[IMAGE_ID - 1] > MEANINGFUL)
+		if (!directory_is_real(directory)) {
+			if (directory[IMAGE_ID - 1] > DIRECTORY_LOST)
 				ODD(c, "replica %d has a reserved directory ID", broker);
 		} else if (c->known && !had_directory(c, id, directory) &&
 		           !known_nodes_has(c->known, broker, directory)) {

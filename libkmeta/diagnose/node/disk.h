@@ -203,6 +203,9 @@ static inline const char *disk_log_directory(const struct disk *disk)
 /* Needs DISK_LOG. */
 bool disk_has_topic(const struct disk *disk, const uint8_t id[16]);
 
+/* Sorts a buffer of topic IDs, as "topic_ids" is. */
+void topic_ids_sort(struct kmeta_buffer *ids);
+
 /* Appends "node 3", or the address if the id is unknown. */
 void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info);
 
@@ -212,6 +215,9 @@ KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const ch
 
 /* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
 const struct disk *disk_list_find(struct disk_list disks, int32_t id);
+
+/* Returns how many of the node's given directories have partitions, or with "all" exist. */
+size_t disk_list_count(struct disk_list disks, int32_t id, bool all);
 
 /* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);

@@ -8,6 +8,7 @@
 
 #include "cluster/state/image.h"
 #include "core/base/byte_set.h"
+#include "core/base/wire.h"
 #include "diagnose/node/disk.h"
 
 /* What the metadata says about the topic of a folder. */
@@ -152,8 +153,9 @@ static inline bool replica_lacks_newest(const struct replica *replica)
 KMETA_CHECKED bool replicas_list(struct replicas *r, struct disk_list disks);
 void replicas_sort(struct replicas *r);
 
-/* Compares topic names, and then partitions. */
+/* Compares topic names, and then partitions. The second one then compares nodes. */
 int replica_order(const void *one, const void *other);
+int replica_order_by_node(const void *one, const void *other);
 
 /* Returns the index of the first folder of a partition, or of what would follow it. */
 size_t replicas_find(const struct replicas *r, const struct replica *wanted);
@@ -218,7 +220,10 @@ bool partition_finds_replica(const struct partition *partition, int32_t id,
 bool partition_is_on(const struct partition *partition, const struct disk *disk, bool by_default);
 
 /* False for NULL, and for ids below 100, which are reserved (DirectoryId.reserved()). */
-bool directory_is_real(const uint8_t *id);
+static inline bool directory_is_real(const uint8_t *id)
+{
+	return id && (wire_get64(id) || wire_get64(id + 8) >= 100);
+}
 
 void replicas_release(struct replicas *r);
 

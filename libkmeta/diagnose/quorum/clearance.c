@@ -28,17 +28,14 @@ bool quorum_has_clean_shutdown_file(const struct quorum *q)
 	return false;
 }
 
-static const struct config *config_of(const struct quorum *q)
-{
-	return configs_of_address(q->asked->configs, q->at[0]->address);
-}
-
 static int32_t stopped_node(const struct quorum *q)
 {
+	const struct config *config = quorum_config(q, q->disks.at[0]);
+
 	FOR_EACH_DISK (disk, q->disks)
 		if (disk->node.id >= 0)
 			return disk->node.id;
-	return config_of(q) ? config_of(q)->node : -1;
+	return config ? config->node : -1;
 }
 
 const char *clearance_cluster(const struct quorum *q)
@@ -81,6 +78,7 @@ static bool is_configured_quorum(const struct config *config, struct kmeta_bytes
 
 static bool can_be_cleared(const struct quorum *q, const char *addresses, struct kmeta_finding *why)
 {
+	const struct config *config = quorum_config(q, q->disks.at[0]);
 	const struct folder *incomplete = quorum_find_lost_segments(q, NULL);
 
 	if (quorum_is_only_voter(q))
@@ -91,7 +89,7 @@ static bool can_be_cleared(const struct quorum *q, const char *addresses, struct
 		       incomplete->name);
 	else if (stopped_node(q) < 0 ||
 	         (!clearance_cluster(q) &&
-	          !(config_of(q) && is_configured_quorum(config_of(q), bytes_of(addresses)))))
+	          !(config && is_configured_quorum(config, bytes_of(addresses)))))
 		REASON(why,
 		       "the node and its cluster are unknown. Format it first, or pass a config "
 		       "that has its node.id and these controllers");

@@ -225,7 +225,7 @@ static bool find_configured(struct quorum *q)
 /* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
 static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 {
-	const struct config *config = configs_of_address(q->asked->configs, q->at[n]->address);
+	const struct config *config = quorum_config(q, q->disks.at[n]);
 
 	if (config && config->voters.size)
 		return kmeta_buffer_bytes(&config->voters);
@@ -284,10 +284,9 @@ static void find_role(struct quorum *q, const struct disk *disk, struct standing
 	const struct kmeta_info_voters *own = disk->voters_at_damage.known ? &disk->voters_at_damage
 	                                      : info->log_voters.known     ? &info->log_voters
 	                                                                   : &q->configured;
-	const bool knows_no_voters =
-		q->is_dynamic && own == &q->configured &&
-		!q->asked->verifying.static_voters_count &&
-		config_is_for_dynamic_quorum(configs_of_address(q->asked->configs, info->address));
+	const bool knows_no_voters = q->is_dynamic && own == &q->configured &&
+	                             !q->asked->verifying.static_voters_count &&
+	                             config_is_for_dynamic_quorum(quorum_config(q, disk));
 
 	s->electors = !knows_no_voters && info_is_among(own, info) ? own : NULL;
 	s->own_voters = info->log_voters.known || !q->asked->verifying.static_voters_count
@@ -301,11 +300,11 @@ static void find_role(struct quorum *q, const struct disk *disk, struct standing
 	q->given += s->is_voter;
 }
 
-static bool voter_has_moved(const struct quorum *q, const struct kmeta_info *info)
+static bool voter_has_moved(const struct quorum *q, const struct disk *disk)
 {
-	const struct config *config = configs_of_address(q->asked->configs, info->address);
+	const struct config *config = quorum_config(q, disk);
 	const struct kmeta_info_voter *voter =
-		q->is_dynamic && q->voters ? voter_of(q->voters, info->node_id) : NULL;
+		q->is_dynamic && q->voters ? voter_of(q->voters, disk->info.node_id) : NULL;
 
 	return config && voter && config_has_moved(config, voter);
 }
@@ -368,7 +367,7 @@ bool quorum_find_voters(struct quorum *q)
 		if (q->standings[n].is_node && !q->standings[n].lacks_volume) {
 			find_role(q, q->disks.at[n], &q->standings[n]);
 			q->standings[n].has_other_voters = has_other_voters(q, n);
-			q->standings[n].has_moved = voter_has_moved(q, q->at[n]);
+			q->standings[n].has_moved = voter_has_moved(q, q->disks.at[n]);
 		}
 	return find_decisive(q);
 }

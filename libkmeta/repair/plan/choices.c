@@ -27,10 +27,8 @@ static void put_choice_command(struct kmeta_buffer *out, const struct histories 
 		plan_put_address(out, disks.at[h->at[number].newest]);
 	}
 	for (size_t n = 0; n < disks.count; n++)
-		if (h->of[n] == number || (recovers && history_may_join(h, disks, number, n))) {
-			buffer_char(out, ' ');
-			plan_put_address(out, disks.at[n]);
-		}
+		if (h->of[n] == number || (recovers && history_may_join(h, disks, number, n)))
+			plan_put_operand(out, disks.at[n]);
 }
 
 void plan_choose_history(struct plan *p, const struct histories *h, struct disk_list disks,

@@ -73,7 +73,7 @@ static void take_voter_ids(struct kmeta_node *node, const struct kmeta_info *inf
 /* Without meta.properties, only the paths in a config say whose the directory is. */
 static int32_t configured_node(const struct quorum *q, const struct disk *disk)
 {
-	const struct config *config = configs_of_address(q->asked->configs, disk->info.address);
+	const struct config *config = quorum_config(q, disk);
 
 	for (size_t n = 0; !config && q->asked->configs && n < q->asked->configs->count; n++)
 		if (config_find_disk(&q->asked->configs->at[n], disk))

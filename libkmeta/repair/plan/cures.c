@@ -73,10 +73,8 @@ static void recover_instead(struct plan *p, struct disk_list disks, struct salva
 	         "Include every broker's log directories in the command");
 	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta recover --out=recovered --past-holes");
-	for (size_t n = 0; n < disks.count; n++) {
-		buffer_char(&plan_last(p)->command, ' ');
-		plan_put_address(&plan_last(p)->command, disks.at[n]);
-	}
+	for (size_t n = 0; n < disks.count; n++)
+		plan_put_operand(&plan_last(p)->command, disks.at[n]);
 	for (size_t n = 0; n < disks.count && (loss.has_holes || loss.misses_end); n++)
 		has_rotated |= cure_put_rotated_segments(p, disks, disks.at[n]);
 	buffer_text(&plan_last(p)->text, has_rotated ? LEAVE_OUT_FOREIGN : "");

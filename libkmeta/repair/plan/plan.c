@@ -87,6 +87,12 @@ void plan_put_address(struct kmeta_buffer *out, const struct disk *disk)
 	plan_put_path(out, disk->info.address);
 }
 
+void plan_put_operand(struct kmeta_buffer *out, const struct disk *disk)
+{
+	buffer_char(out, ' ');
+	plan_put_address(out, disk);
+}
+
 void plan_put_archive_comment(struct kmeta_buffer *out, const struct disk *disk)
 {
 	buffer_text(out, "# DIR is the log directory that was archived as ");

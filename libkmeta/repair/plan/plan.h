@@ -146,6 +146,9 @@ bool plan_makes_wait(const struct plan *p, const struct disk *disk);
 void plan_put_path(struct kmeta_buffer *out, const char *path);
 void plan_put_address(struct kmeta_buffer *out, const struct disk *disk);
 
+/* Appends a blank, and then the address. */
+void plan_put_operand(struct kmeta_buffer *out, const struct disk *disk);
+
 /* Appends the log directory on its own host as one word. Its disk needs a "home". */
 void plan_put_place(struct kmeta_buffer *out, struct plan_place place);
 

@@ -16,14 +16,6 @@
 
 /* ---- which brokers ---- */
 
-static bool has_given_partitions(const struct recovery *s, int32_t broker)
-{
-	FOR_EACH_DISK (disk, s->disks)
-		if (disk->node.id == broker && disk->folders.count)
-			return true;
-	return false;
-}
-
 static bool has_only_empty_disks(const struct recovery *s, int32_t broker)
 {
 	FOR_EACH_DISK (disk, s->disks)
@@ -59,7 +51,8 @@ static bool add_unseen_leaders(struct node_set *unseen, const struct recovery *s
 	bool has_any = false;
 
 	FOR_EACH_BROKER (broker, partition_numbers(partition, PARTITION_REPLICAS))
-		if (replica_may_lead(partition, broker) && !has_given_partitions(s, broker) &&
+		if (replica_may_lead(partition, broker) &&
+		    !disk_list_count(s->disks, broker, false) &&
 		    guard_look(&s->replicas, s->disks, partition, broker).is_unseen) {
 			node_set_insert(unseen, broker);
 			has_any = true;

@@ -5,7 +5,6 @@
  */
 #include <stdlib.h>
 
-#include "cluster/state/walk.h"
 #include "core/base/path.h"
 #include "core/log/log_walk.h"
 #include "core/record/decode.h"
@@ -48,23 +47,15 @@ static void know_topics_of_disk(struct known_topics *k, const struct disk *disk)
 			know_topic(k, bytes_at(disk->folders.at[n].topic_id, IMAGE_ID));
 }
 
-static int known_id_order(const void *a, const void *b)
-{
-	return memcmp(a, b, IMAGE_ID);
-}
-
 void recovery_list_known_topics(const struct recovery *s, struct kmeta_buffer *ids)
 {
 	struct known_topics k = { .ids = ids };
-	size_t count;
-	const struct topic **topics = walk_topics(s->state, &count);
 
-	for (size_t n = 0; topics && n < count; n++)
-		know_topic(&k, bytes_at(topics[n]->id, IMAGE_ID));
+	FOR_EACH_VALUE (const struct topic, topic, &s->state->topics)
+		know_topic(&k, bytes_at(topic->id, IMAGE_ID));
 	FOR_EACH_DISK (disk, s->disks)
 		know_topics_of_disk(&k, disk);
-	array_sort(ids->at, ids->size / IMAGE_ID, IMAGE_ID, known_id_order);
-	ids->failed |= !topics || k.seen.failed;
-	free(topics);
+	topic_ids_sort(ids);
+	ids->failed |= k.seen.failed;
 	byte_set_release(&k.seen);
 }
