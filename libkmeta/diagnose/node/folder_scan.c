@@ -227,6 +227,7 @@ static bool is_sparse(const struct folder_scan *scan, struct segment segment)
  */
 static void find_gaps(struct folder_scan *scan, struct folder_end *end)
 {
+	const struct segment *after_gap = nullptr; /* its headers were read for the last gap */
 	bool is_cut = false;
 
 	for (size_t n = 0; n + 1 < scan->count; n++) {
@@ -239,8 +240,9 @@ static void find_gaps(struct folder_scan *scan, struct folder_end *end)
 		is_cut |= s->is_corrupt && s->is_unsynced;
 		if (gap.start < 0 || range_is_empty(gap))
 			continue;
-		end->is_sparse = end->is_sparse || scan->swap_start || is_sparse(scan, *s) ||
-		                 is_sparse(scan, s[1]);
+		end->is_sparse = end->is_sparse || scan->swap_start ||
+		                 (s != after_gap && is_sparse(scan, *s)) || is_sparse(scan, s[1]);
+		after_gap = s + 1;
 		end->gap =
 			(struct offset_range){ end->gap.end ? end->gap.start : gap.start, gap.end };
 		if (!is_cut)
