@@ -8,12 +8,18 @@
 #include "core/base/search.h"
 #include "diagnose/quorum/newest.h"
 #include "repair/merge/copy.h"
+#include "repair/merge/merge_disks.h"
+
+int merge_copy_order(const struct kmeta_merge_copy *a, const struct kmeta_merge_copy *b)
+{
+	return log_end_order((struct log_end){ a->last_epoch, a->end_offset },
+	                     (struct log_end){ b->last_epoch, b->end_offset });
+}
 
 static int order_in_raft(const struct kmeta_merge_copy *a, const struct kmeta_merge_copy *b,
                          int then)
 {
-	const int order = log_end_order((struct log_end){ b->last_epoch, b->end_offset },
-	                                (struct log_end){ a->last_epoch, a->end_offset });
+	const int order = merge_copy_order(b, a);
 
 	return order ? order : then;
 }

@@ -11,6 +11,9 @@ KMETA_CHECKED enum kmeta_status merge_disks(struct kmeta_merge **merge, struct d
                                             const struct kmeta_merge_options *options,
                                             struct kmeta_finding *why);
 
+/* Compares the ends of two copies as Raft does. Positive: "a" has the newer log. */
+int merge_copy_order(const struct kmeta_merge_copy *a, const struct kmeta_merge_copy *b);
+
 /* Returns the number of a copy that has the newest log. */
 size_t merge_newest_copy(const struct kmeta_merge *merge);
 

@@ -2,8 +2,11 @@
 /* past_holes.c: replays all sound records of a merged log, in spite of missing ones. */
 #include "repair/merge/past_holes.h"
 
+#include <sys/param.h>
+
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
+#include "repair/merge/merge_disks.h"
 
 struct hole_replay {
 	const struct past_holes_options *options;
@@ -109,11 +112,8 @@ static enum kmeta_status load_before_holes(struct hole_replay *r, int64_t *known
 		                                    .dialect = r->options->dialect,
 		                                    .report = report_bare_doubt,
 		                                    .context = r };
-	const int64_t hole = m->usable.last + 1;
-	const struct kmeta_point point = { .kind = KMETA_POINT_OFFSET,
-		                           .value = m->newest_checkpoint > hole
-		                                            ? m->newest_checkpoint
-		                                            : hole };
+	const struct kmeta_point point =
+		point_at_offset(MAX(m->newest_checkpoint, m->usable.last + 1));
 
 	*known = point.value;
 	if (kmeta_merge_load(&r->image, r->merge, point, &options, why) == KMETA_OK)
@@ -127,7 +127,6 @@ static enum kmeta_status load_before_holes(struct hole_replay *r, int64_t *known
 
 static enum kmeta_status replay_all(struct hole_replay *r, struct kmeta_finding *why)
 {
-	const struct kmeta_merged *m = kmeta_merge_outcome(r->merge);
 	int64_t known;
 	enum kmeta_status status = load_before_holes(r, &known, why);
 
@@ -138,7 +137,7 @@ static enum kmeta_status replay_all(struct hole_replay *r, struct kmeta_finding 
 		if (status == KMETA_OK && r->step.batch.base_offset >= known)
 			status = replay_merged_batch(r, why);
 	}
-	if (status == KMETA_END && m->gaps_count && m->gaps[m->gaps_count - 1].last == INT64_MAX)
+	if (status == KMETA_END && merge_has_lost_end(r->merge))
 		doubt_open_transaction(r);
 	return status == KMETA_END ? KMETA_OK : status;
 }

@@ -3,7 +3,6 @@
 #include "cluster/changes/diff.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
-#include "diagnose/quorum/newest.h"
 #include "repair/merge/merge_disks.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
@@ -120,9 +119,7 @@ static bool is_most_advanced(const struct recovery *s, const struct kmeta_merge_
 {
 	const struct kmeta_merge_copy *best = copy_of_log(s, merge_newest_copy(s->merge));
 
-	return copy->differs_from < 0 &&
-	       !log_end_order((struct log_end){ copy->last_epoch, copy->end_offset },
-	                      (struct log_end){ best->last_epoch, best->end_offset });
+	return copy->differs_from < 0 && !merge_copy_order(copy, best);
 }
 
 static void list_disks(struct recovery *s)

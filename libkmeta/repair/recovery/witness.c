@@ -7,7 +7,6 @@
 
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
-#include "diagnose/quorum/newest.h"
 #include "repair/rewrite/entities.h"
 
 struct witness_clause witness_lack_text(const struct witness *w)
@@ -108,9 +107,7 @@ static bool is_behind_input(const struct hearing *h)
 		&kmeta_merge_outcome(h->merge)->copies[merge_newest_copy(h->merge)];
 
 	for (size_t n = 0; all && h->has_others && n < all->copies_count; n++)
-		if (log_end_order((struct log_end){ all->copies[n].last_epoch,
-		                                    all->copies[n].end_offset },
-		                  (struct log_end){ own->last_epoch, own->end_offset }) > 0)
+		if (merge_copy_order(&all->copies[n], own) > 0)
 			return true;
 	return false;
 }
