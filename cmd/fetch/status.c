@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* status.c: kmeta-fetch --status: prints the state of the quorum according to its leader. */
 #include <stdio.h>
-#include <string.h>
 
+#include "core/base/finding.h"
 #include "core/base/uuid.h"
 #include "core/print/json_writer.h"
 #include "diagnose/node/properties.h"
@@ -235,7 +235,6 @@ static enum kmeta_status judge_failure(struct fetch *f, struct kmeta_finding *wh
 	const struct endpoints_tally t = endpoints_tally(quorum_endpoints(f->quorum));
 	const struct endpoint *witness = endpoints_witness(quorum_endpoints(f->quorum));
 	const bool is_denied = why->code == KMETA_ACCESS_REFUSED && t.denying;
-	const size_t used = strlen(why->message);
 
 	if (witness && why->code == KMETA_CANNOT_CONNECT) {
 		print_unreached_leader(f, witness->named_leader, why->message);
@@ -247,8 +246,7 @@ static enum kmeta_status judge_failure(struct fetch *f, struct kmeta_finding *wh
 		return KMETA_OK;
 	}
 	if (is_denied)
-		snprintf(why->message + used, sizeof(why->message) - used, "; %s",
-		         logins_need_leader);
+		finding_append(why, "; %s", logins_need_leader);
 	return KMETA_FAILED;
 }
 

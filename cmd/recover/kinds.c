@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/record/decode.h"
+#include "core/record/kind.h"
 #include "recover.h"
 
 static unsigned kind_bit(enum kmeta_entity_kind kind)
@@ -30,7 +31,7 @@ static size_t size_of_item(const char *item)
 void recover_take_ignored(struct common *c, const struct command_option *option, const char *value)
 {
 	struct recover *s = (struct recover *)c;
-	struct kmeta_buffer kinds = { 0 };
+	struct kmeta_buffer words = { 0 };
 	const size_t paths_before = s->asked.left_out_paths.size;
 
 	for (const char *item = value; *(item += strspn(item, ", ")); item += size_of_item(item)) {
@@ -41,15 +42,15 @@ void recover_take_ignored(struct common *c, const struct command_option *option,
 			             "--ignore expects a path under configs, acls, quotas, scram, "
 			             "tokens or controllers, got '%.*s'",
 			             (int)size_of_item(item), item);
-		buffer_add(is_path ? &s->asked.left_out_paths : &kinds, item, size_of_item(item));
-		buffer_char(is_path ? &s->asked.left_out_paths : &kinds, is_path ? '\0' : ',');
+		buffer_add(is_path ? &s->asked.left_out_paths : &words, item, size_of_item(item));
+		buffer_char(is_path ? &s->asked.left_out_paths : &words, is_path ? '\0' : ',');
 	}
-	buffer_char(&kinds, '\0');
-	if (kinds.failed || s->asked.left_out_paths.failed)
+	buffer_char(&words, '\0');
+	if (words.failed || s->asked.left_out_paths.failed)
 		common_usage(c, "out of memory");
-	if (*kinds.at || s->asked.left_out_paths.size == paths_before)
-		s->ignored |= option_set(c, option, kinds.at);
-	kmeta_buffer_release(&kinds);
+	if (*words.at || s->asked.left_out_paths.size == paths_before)
+		s->ignored |= option_set(c, option, words.at);
+	kmeta_buffer_release(&words);
 }
 
 /* Without topics, partitions are left out too. */
@@ -64,9 +65,6 @@ void recover_take_kinds(struct recover *s)
 		out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
 }
 
-/* ConfigResource.Type. */
-enum { OF_TOPIC = 2, OF_BROKER = 4 };
-
 static bool is_config_of(const struct kmeta_entity *entity, int64_t type)
 {
 	return entity->kind == KMETA_CONFIG &&
@@ -80,7 +78,7 @@ static bool is_chosen(const struct kmeta_entity *entity, unsigned out)
 	    bytes_are(fields_bytes(entity->fields, "name"), "metadata.version"))
 		return true;
 	/* Leave out settings of topics too, or they would apply to new topics of the same name. */
-	if (out & kind_bit(KMETA_TOPIC) && is_config_of(entity, OF_TOPIC))
+	if (out & kind_bit(KMETA_TOPIC) && is_config_of(entity, RESOURCE_TOPIC))
 		return false;
 	return !(out & kind_bit(entity->kind));
 }
@@ -93,7 +91,7 @@ static void count_references(struct recover *s, const struct kmeta_entity *entit
 		return;
 	s->partitions_without_brokers += entity->kind == KMETA_PARTITION;
 	/* Defaults for all brokers have no name. */
-	s->configs_without_brokers += is_config_of(entity, OF_BROKER) &&
+	s->configs_without_brokers += is_config_of(entity, RESOURCE_BROKER) &&
 	                              fields_bytes(entity->fields, "resourceName").size;
 }
 

@@ -438,7 +438,7 @@ static enum kmeta_status copy_properties(struct redact *r, const char *from,
 /* Returns the metadata directory, which is the path itself or inside it. NULL: out of memory. */
 static char *metadata_path(const char *path)
 {
-	static const char *const names[] = { "__cluster_metadata-0", "@metadata-0" };
+	static const char *const names[] = { METADATA_DIRECTORY, OLD_METADATA_DIRECTORY };
 	char *inside;
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
@@ -471,9 +471,9 @@ static enum kmeta_status copy_beside(struct redact *r, const char *from, const c
 static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *why)
 {
 	char *from = metadata_path(r->path);
-	const char *directory = from && strstr(port_basename(from), "@metadata-0")
-	                                ? "@metadata-0"
-	                                : "__cluster_metadata-0";
+	const char *directory = from && strstr(port_basename(from), OLD_METADATA_DIRECTORY)
+	                                ? OLD_METADATA_DIRECTORY
+	                                : METADATA_DIRECTORY;
 	enum kmeta_status status = KMETA_OK;
 
 	if (!from)

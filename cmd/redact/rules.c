@@ -8,6 +8,7 @@
 #include "core/base/buffer.h"
 #include "core/print/secret.h"
 #include "core/record/decode.h"
+#include "core/record/kind.h"
 #include "redact.h"
 
 /* ---- the table ---- */
@@ -164,19 +165,18 @@ static bool replace_of_acl(const struct treating *t, uint8_t *at, size_t size)
  */
 static bool replace_of_config(const struct treating *t, uint8_t *at, size_t size)
 {
-	enum { TOPIC = 2, BROKER = 4, BROKER_LOGGER = 8, METRICS = 16, GROUP = 32 };
 	const int64_t type = fields_integer(t->fields, "resourceType", -1);
 
-	if ((type == BROKER || type == BROKER_LOGGER) &&
+	if ((type == RESOURCE_BROKER || type == RESOURCE_BROKER_LOGGER) &&
 	    bytes_have_only(bytes_at(at, size), "0123456789"))
 		return true;
-	if (type == TOPIC && is_internal_topic(at, size))
+	if (type == RESOURCE_TOPIC && is_internal_topic(at, size))
 		return true;
 	return replace(t->r,
-	               type == TOPIC     ? CLASS_TOPIC
-	               : type == METRICS ? CLASS_CLIENT
-	               : type == GROUP   ? CLASS_GROUP
-	                                 : CLASS_TEXT,
+	               type == RESOURCE_TOPIC            ? CLASS_TOPIC
+	               : type == RESOURCE_CLIENT_METRICS ? CLASS_CLIENT
+	               : type == RESOURCE_GROUP          ? CLASS_GROUP
+	                                                 : CLASS_TEXT,
 	               at, size);
 }
 

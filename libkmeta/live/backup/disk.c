@@ -519,7 +519,7 @@ enum kmeta_status copy_open(struct copy *c, struct kmeta_finding *why)
 
 	c->fd = c->lock = -1;
 	c->offset = -1;
-	c->directory = logdir_join(c->root, "__cluster_metadata-0");
+	c->directory = logdir_join(c->root, METADATA_DIRECTORY);
 	if (!c->directory)
 		return copy_fault(why, c->root, "cannot access", ENOMEM);
 	if (stat(c->directory, &st) < 0) {

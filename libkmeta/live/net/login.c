@@ -198,9 +198,7 @@ enum kmeta_status login_run(struct connection *c, const char *host,
 			status = logins[i].run(&l, why);
 			break;
 		}
-	if (l.message.at)
-		explicit_bzero(l.message.at, l.message.capacity);
-	kmeta_buffer_release(&l.message);
+	secret_free_bytes(l.message.at, l.message.capacity);
 	connection_forget(c);
 	return status;
 }

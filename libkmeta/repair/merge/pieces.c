@@ -109,8 +109,7 @@ static void list_cuts(const struct kmeta_merge *m, struct kmeta_buffer *cuts)
 		for (size_t i = 0; i < c->files_count; i++)
 			add_cut(cuts, c->files[i].named);
 	}
-	if (cuts->size)
-		qsort(cuts->at, cuts->size / sizeof(int64_t), sizeof(int64_t), by_cut);
+	array_sort(cuts->at, cuts->size / sizeof(int64_t), sizeof(int64_t), by_cut);
 }
 
 static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *whole,

@@ -13,6 +13,7 @@
 #include "core/base/finding.h"
 #include "core/log/source.h"
 #include "diagnose/check/check_companions.h"
+#include "diagnose/node/disk.h"
 #include "diagnose/node/identity.h"
 #include "repair/merge/copy.h"
 
@@ -269,7 +270,7 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 /* Asks the verifier, once the vote has settled where the copy ends. A running node may have moved on. */
 enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why)
 {
-	const struct logdir_files *snapshots = &c->dir.checkpoints;
+	const struct logdir_file *snapshot = newest_file(&c->dir.checkpoints);
 	struct findings ignored = { 0 };
 	struct companions verdict = { .directory = c->dir.path,
 		                      .segments = &c->dir.segments,
@@ -289,8 +290,8 @@ enum kmeta_status survey_end(struct copy *c, struct kmeta_finding *why)
 		status = finding_memory(why);
 	c->least_end = verdict.least_end;
 	/* A corrupt snapshot still shows how far the log went. */
-	if (snapshots->count && snapshots->at[snapshots->count - 1].offset > c->facts->end_offset)
-		c->least_end = MAX(c->least_end, snapshots->at[snapshots->count - 1].offset);
+	if (snapshot && snapshot->offset > c->facts->end_offset)
+		c->least_end = MAX(c->least_end, snapshot->offset);
 	companion_files_release(&verdict.files);
 	findings_release(&ignored);
 	return status;

@@ -3,6 +3,7 @@
 #include "repair/plan/start_advice.h"
 
 #include "cluster/state/health.h"
+#include "cluster/state/image.h"
 #include "core/base/port.h"
 #include "core/base/quote.h"
 #include "core/print/forms.h"
@@ -11,7 +12,6 @@
 #include "diagnose/quorum/acceptance.h"
 #include "repair/plan/advice.h"
 #include "repair/plan/cure_faults.h"
-#include "repair/rewrite/entities.h"
 
 static const struct {
 	enum plan_kind kind;
@@ -130,8 +130,9 @@ static bool add_in_sync(const struct kmeta_image *state, const struct replica *r
  */
 static bool find_keepers(const struct quorum *q, struct node_set *brokers)
 {
-	if (!q->state || !entities_have_feature(q->state, ELR_FEATURE) || quorum_is_only_voter(q) ||
-	    quorum_find_lost_segments(q, NULL) || quorum_has_clean_shutdown_file(q))
+	if (!q->state || !image_named_item(q->state, KMETA_FEATURE, ELR_FEATURE) ||
+	    quorum_is_only_voter(q) || quorum_find_lost_segments(q, NULL) ||
+	    quorum_has_clean_shutdown_file(q))
 		return false;
 	FOR_EACH_REPLICA (at, &q->replicas) {
 		const bool is_unflushed = at->verdict == FOLDER_UNFLUSHED;

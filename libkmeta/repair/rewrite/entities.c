@@ -48,32 +48,13 @@ static bool put_new_entity(struct kmeta_image *image, struct new_entity *e, bool
 	return room;
 }
 
-static struct new_entity new_feature(const char *name, int64_t level)
-{
-	return (struct new_entity){ .kind = KMETA_FEATURE,
-		                    .at = { { .value.bytes = bytes_of(name) },
-		                            { .value.integer = level } },
-		                    .count = 2 };
-}
-
-static struct item *find_feature_item(const struct kmeta_image *image, const char *name)
-{
-	struct new_entity e = new_feature(name, 0);
-	struct item *item = find_new_entity(image, &e);
-
-	kmeta_buffer_release(&e.key);
-	return item;
-}
-
-bool entities_have_feature(const struct kmeta_image *image, const char *name)
-{
-	return find_feature_item(image, name);
-}
-
 bool entities_set_feature(struct kmeta_image *image, const char *name, int64_t level)
 {
-	struct new_entity e = new_feature(name, level);
-	struct item *item = level ? NULL : find_feature_item(image, name);
+	struct new_entity e = { .kind = KMETA_FEATURE,
+		                .at = { { .value.bytes = bytes_of(name) },
+		                        { .value.integer = level } },
+		                .count = 2 };
+	struct item *item = level ? NULL : image_named_item(image, KMETA_FEATURE, name);
 
 	image_drop_item(image, item);
 	if (!strcmp(name, "metadata.version"))

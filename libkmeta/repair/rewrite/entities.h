@@ -5,11 +5,8 @@
 
 #include "cluster/state/image.h"
 
-#define ELR_FEATURE "eligible.leader.replicas.version"
-
 /* Level 0 removes the feature. */
 KMETA_CHECKED bool entities_set_feature(struct kmeta_image *image, const char *name, int64_t level);
-bool entities_have_feature(const struct kmeta_image *image, const char *name);
 
 /* Without "replaces", a value that the topic has stays. */
 KMETA_CHECKED bool entities_set_topic_config(struct kmeta_image *image, struct kmeta_bytes topic,

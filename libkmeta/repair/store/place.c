@@ -103,15 +103,13 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 static void put_outside(struct kmeta_finding *why, const struct place *p, char *parent,
                         const char *directory)
 {
-	const size_t used = strlen(why->message);
 	char *slash;
 
 	while (((directory && path_lies_in(parent, directory)) ||
 	        identity_has(parent, "meta.properties")) &&
 	       (slash = strrchr(parent, '/')) != NULL)
 		*slash = '\0';
-	snprintf(why->message + used, sizeof(why->message) - used, "; try %s/%s", parent,
-	         port_basename(p->target));
+	finding_append(why, "; try %s/%s", parent, port_basename(p->target));
 }
 
 /* Refuses any log directory, since a copy cannot be told from that of a stopped broker. */
@@ -146,12 +144,11 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
  */
 static bool note_made(struct place *p, char *path, bool is_directory)
 {
-	if (!path || !ARRAY_RESERVE(p->made, p->capacity, p->count + 1)) {
-		free(path);
-		return false;
-	}
-	p->made[p->count++] = (struct place_made){ path, is_directory };
-	return true;
+	if (path &&
+	    ARRAY_APPEND(p->made, p->count, p->capacity, (struct place_made){ path, is_directory }))
+		return true;
+	free(path);
+	return false;
 }
 
 /* Creates the temporary directory, with a unique name. */
