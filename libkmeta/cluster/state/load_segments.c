@@ -201,12 +201,16 @@ static enum kmeta_status read_runs(struct loader *l, struct log_replay *replay, 
 	}
 }
 
-static int64_t offset_after_snapshots(const char *path)
+/* FAILED: a read error may hide a snapshot, whose gap would then pass for the filter's. */
+static enum kmeta_status find_offset_after_snapshots(const char *path, int64_t *offset,
+                                                     struct kmeta_finding *why)
 {
 	struct extent log;
 
 	extent_begin(&log, path);
-	return MAX(offset_after(extent_checkpoint(&log, (struct kmeta_point){}).offset), 1);
+	*offset = offset_after(extent_checkpoint(&log, (struct kmeta_point){}).offset);
+	*offset = MAX(*offset, 1);
+	return extent_check(&log, why);
 }
 
 enum kmeta_status loader_read_segments(struct loader *l, const char *path)
@@ -221,8 +225,12 @@ enum kmeta_status loader_read_segments(struct loader *l, const char *path)
 
 	if (!l->extras.begins_replay)
 		replay.point = l->point;
-	if (l->is_excerpt && l->options.flags & LOAD_OUTDATED)
-		replay.filtered_from = path ? offset_after_snapshots(path) : 1;
+	if (l->is_excerpt && l->options.flags & LOAD_OUTDATED) {
+		replay.filtered_from = 1;
+		if (path &&
+		    find_offset_after_snapshots(path, &replay.filtered_from, l->why) != KMETA_OK)
+			return KMETA_FAILED;
+	}
 	if (!l->extras.begins_replay && l->point.kind == KMETA_POINT_TIME && l->steps->source)
 		source_ignore_idle_steps(l->steps->source);
 	steps_follow(l->steps, l->image->moment.end_offset);
