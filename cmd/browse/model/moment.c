@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* moment.c: says where a state comes from, and loads it. */
-#include <stdlib.h>
-
 #include "cluster/problems/since_load.h"
 #include "cluster/state/settings.h"
 #include "cluster/timeline/timeline_state.h"
+#include "core/log/source.h"
 #include "model.h"
 
 struct moment moment_of_offset(int64_t end_offset)
@@ -19,15 +18,7 @@ struct moment moment_of_snapshot(const struct model *m, int64_t end_offset)
 
 int64_t moment_newest_snapshot(const struct model *m)
 {
-	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
-	char *path = NULL;
-	int64_t end;
-
-	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
-	    KMETA_OK)
-		return -1;
-	free(path);
-	return end;
+	return source_newest_snapshot(m->index->address, INT64_MAX);
 }
 
 /* A node that has just fetched a snapshot has a state, but no record to put the cursor on. */

@@ -1,38 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* points.c: goes to a point, and pins the state that the commands have there. */
 #include "cluster/timeline/timeline.h"
+#include "core/log/log_walk.h"
 #include "core/log/logdir.h"
+#include "core/log/source.h"
 #include "core/record/batch.h"
 #include "core/select/timestamp.h"
 #include "model.h"
 
-/* Lists the files of the input, or none if it is not a directory. The caller releases them. */
-static struct logdir files_of(const struct model *m)
-{
-	struct kmeta_finding ignored; /* the findings say what cannot be read */
-	struct logdir dir = { 0 };
-
-	if (path_is_directory(m->index->address) &&
-	    logdir_open(&dir, m->index->address, false, &ignored) != KMETA_OK)
-		dir = (struct logdir){ 0 };
-	return dir;
-}
-
 enum pin cursor_pin_at(const struct model *m, int64_t end_offset)
 {
-	struct logdir dir = files_of(m);
-	bool found = false;
+	const int64_t snapshot = source_newest_snapshot(m->index->address, end_offset);
 
-	for (size_t i = 0; i < dir.checkpoints.count; i++)
-		found |= dir.checkpoints.at[i].offset == end_offset;
-	logdir_release(&dir);
-	return found ? PIN_SNAPSHOT : PIN_OFFSET;
+	return snapshot >= 0 && snapshot == end_offset ? PIN_SNAPSHOT : PIN_OFFSET;
 }
 
 static int64_t first_state(const struct model *m)
 {
-	struct logdir dir = files_of(m);
-	const int64_t end_offset = logdir_first_state(&dir);
+	struct kmeta_finding ignored; /* the findings say what cannot be read */
+	struct logdir dir;
+	const int64_t end_offset = log_walk_list(&dir, m->index->address, &ignored) == KMETA_OK
+	                                   ? logdir_first_state(&dir)
+	                                   : 0;
 
 	logdir_release(&dir);
 	return end_offset;

@@ -523,3 +523,15 @@ bool source_is_foreign(const char *path, struct kmeta_finding *what)
 	kmeta_source_close(source);
 	return is_foreign;
 }
+
+int64_t source_newest_snapshot(const char *address, int64_t limit)
+{
+	struct kmeta_finding ignored; /* whoever reads the log reports it */
+	char *path = NULL;
+	int64_t end_offset;
+
+	if (kmeta_newest_checkpoint(address, limit, &path, &end_offset, &ignored) != KMETA_OK)
+		return -1;
+	free(path);
+	return end_offset;
+}
