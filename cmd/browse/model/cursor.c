@@ -4,6 +4,7 @@
 
 #include <sys/param.h>
 
+#include "core/record/batch.h"
 #include "model.h"
 
 enum { SCREENS_LIMIT = 1000, BATCHES_LIMIT = 10000 };
@@ -30,7 +31,7 @@ static int64_t end_of_line(const struct line *line)
 		return line->damage->offset;
 	if (line->damage && line->last_offset < 0)
 		return -1;
-	return line->last_offset < INT64_MAX ? line->last_offset + 1 : INT64_MAX;
+	return offset_after(line->last_offset);
 }
 
 void cursor_take(struct model *m, const struct line *line)

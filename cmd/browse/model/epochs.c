@@ -6,6 +6,7 @@
 
 #include "core/base/buffer.h"
 #include "core/log/source.h"
+#include "core/record/batch.h"
 
 static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {
@@ -39,8 +40,7 @@ bool epochs_read(struct epochs *epochs, const char *path, const struct kmeta_poi
 		if (status != KMETA_OK)
 			continue;
 		good = epochs_add(epochs, &batch) && !job_should_stop(job);
-		epochs->end_offset =
-			batch.last_offset < INT64_MAX ? batch.last_offset + 1 : INT64_MAX;
+		epochs->end_offset = offset_after(batch.last_offset);
 		kmeta_source_progress(source, &done, &total);
 		job_progress(job, done, total);
 	}

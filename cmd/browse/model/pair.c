@@ -105,8 +105,7 @@ static bool same_records(const struct reader readers[PAIR])
 
 	return a->batch.epoch == b->batch.epoch && a->record.timestamp == b->record.timestamp &&
 	       a->record.control == b->record.control && a->record.type == b->record.type &&
-	       a->record.value.size == b->record.value.size &&
-	       !memcmp(a->record.value.data, b->record.value.data, a->record.value.size);
+	       bytes_equal(a->record.value, b->record.value);
 }
 
 /* Gets the next offset, and which logs have a record there. Returns false at the end of both. */
@@ -133,9 +132,11 @@ static enum relation relation_of(const struct reader readers[PAIR], const bool t
 }
 
 /* Damage before this record does not hide later ones. */
-static void leave_record(struct reader *r)
+static void leave_records(struct reader readers[PAIR], const bool there[PAIR])
 {
-	r->has_record = r->passed_damage = false;
+	for (int i = 0; i < PAIR; i++)
+		if (there[i])
+			readers[i].has_record = readers[i].passed_damage = false;
 }
 
 static bool open_both(struct reader readers[PAIR], const struct pair *pair, int64_t from,
@@ -258,9 +259,7 @@ bool pair_read(const struct pair *pair, const struct pair_printer *printer, int6
 			print_row(printer, readers, there, &rows->bytes, &next);
 			good = ARRAY_APPEND(rows->at, rows->count, rows->capacity, next);
 		}
-		for (int i = 0; i < PAIR; i++)
-			if (there[i])
-				leave_record(&readers[i]);
+		leave_records(readers, there);
 	}
 	close_both(readers);
 	return good && !rows->bytes.failed;
@@ -321,9 +320,7 @@ bool pair_find(const struct pair *pair, int64_t offset, bool down, struct job *j
 		}
 		differed = differs;
 		before = at;
-		for (int i = 0; i < PAIR; i++)
-			if (there[i])
-				leave_record(&readers[i]);
+		leave_records(readers, there);
 	}
 	close_both(readers);
 	return any && !job_should_stop(job);

@@ -69,6 +69,10 @@ struct rows {
 
 /* ---- row_lines.c ---- */
 
+/* Finds the stretch in which a page begins. False: the index has not been there yet. */
+bool row_lines_stretch_of(const struct rows *rows, const struct slot *slot, size_t *number,
+                          struct kmeta_stretch *stretch);
+
 /* Returns the offset of the last record before a page, or -1 if the index knows none. */
 int64_t row_lines_offset_before(const struct rows *rows, const struct slot *slot);
 

@@ -65,8 +65,7 @@ static bool is_final_page(const struct rows *rows, const struct slot *slot)
 
 	return slot->known && !slot->page.damage_count &&
 	       slot->page.end < row_pages_size(rows, slot->page.file) &&
-	       kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
-	                                 &number, &stretch) &&
+	       row_lines_stretch_of(rows, slot, &number, &stretch) &&
 	       number + 1 < kmeta_timeline_count(rows->index->timeline);
 }
 
@@ -153,8 +152,7 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 
 	line->last_offset = line->row->record.offset + line->no_ops - 1;
 	if (line->row + line->no_ops < slot->page.rows + slot->page.rows_count ||
-	    !kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
-	                               &number, &page))
+	    !row_lines_stretch_of(rows, slot, &number, &page))
 		return;
 	while (kmeta_timeline_stretch(rows->index->timeline, ++number, &page)) {
 		if (!page.leading_no_ops || !row_lines_run_goes_on(rows, number))
