@@ -21,9 +21,9 @@ struct kmeta_bytes event_topic_name(const struct event_record *r)
 {
 	if (r->topic)
 		return topic_name(r->topic);
-	if (r->fields && !r->record->control && r->record->type == KMETA_TOPIC_RECORD)
+	if (event_is_of_type(r, KMETA_TOPIC_RECORD))
 		return fields_bytes(r->fields, "name");
-	if (r->fields && !r->record->control && r->record->type == KMETA_CONFIG_RECORD &&
+	if (event_is_of_type(r, KMETA_CONFIG_RECORD) &&
 	    fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
 		return fields_bytes(r->fields, "resourceName");
 	return (struct kmeta_bytes){ 0 };

@@ -29,10 +29,16 @@ struct event_record {
 	unsigned flags;
 };
 
+/* True for a decoded metadata record of this type. */
+static inline bool event_is_of_type(const struct event_record *r, int type)
+{
+	return r->fields && !r->record->control && r->record->type == type;
+}
+
 /* True for a PARTITION_CHANGE_RECORD, whose cause transition_of() finds. */
 static inline bool event_is_change(const struct event_record *r)
 {
-	return r->fields && !r->record->control && r->record->type == KMETA_PARTITION_CHANGE_RECORD;
+	return event_is_of_type(r, KMETA_PARTITION_CHANGE_RECORD);
 }
 
 /* Changes of partitions that may be the effect of another record, as bits. */

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "cluster/state/health.h"
 #include "cluster/state/query.h"
 #include "core/base/buffer.h"
 #include "core/record/decode.h"
@@ -73,41 +74,37 @@ static void note_back(struct event_runs *runs, struct kmeta_story_event *e)
 }
 
 /* The index of a broker in a list, or the count if it is not there. */
-static size_t place_of_broker(const int32_t *list, size_t count, int32_t broker)
+static size_t place_of_broker(const struct broker_list *list, int32_t broker)
 {
 	size_t i = 0;
 
-	while (i < count && list[i] != broker)
+	while (i < list->count && list->at[i] != broker)
 		i++;
 	return i;
 }
 
-static void remember_broker(int32_t list[AWAY], size_t *count, int32_t broker)
+static void remember_broker(struct broker_list *list, int32_t broker)
 {
-	if (place_of_broker(list, *count, broker) == *count && *count < AWAY)
-		list[(*count)++] = broker;
+	if (place_of_broker(list, broker) == list->count && list->count < AWAY)
+		list->at[list->count++] = broker;
 }
 
 static void note_start(struct event_runs *runs, enum kmeta_cause cause,
                        const struct event_record *r)
 {
-	const bool starts =
-		cause == KMETA_CAUSE_BROKER_REGISTERED || cause == KMETA_CAUSE_BROKER_RESTARTED;
+	struct broker_list *starting = &runs->starting;
 	size_t place;
 
-	if (!starts && cause != KMETA_CAUSE_BROKER_UNFENCED &&
-	    cause != KMETA_CAUSE_BROKER_UNREGISTERED)
+	if (cause == KMETA_CAUSE_BROKER_REGISTERED || cause == KMETA_CAUSE_BROKER_RESTARTED)
+		remember_broker(starting, event_broker(r->fields));
+	if (cause != KMETA_CAUSE_BROKER_UNFENCED && cause != KMETA_CAUSE_BROKER_UNREGISTERED)
 		return;
-	if (cause == KMETA_CAUSE_BROKER_UNFENCED)
-		remember_broker(runs->returned, &runs->returned_count, event_broker(r->fields));
-	if (cause == KMETA_CAUSE_BROKER_UNREGISTERED)
-		remember_broker(runs->unregistered, &runs->unregistered_count,
-		                event_broker(r->fields));
-	place = place_of_broker(runs->starting, runs->starting_count, event_broker(r->fields));
-	if (place < runs->starting_count && !starts)
-		runs->starting[place] = runs->starting[--runs->starting_count];
-	else if (starts)
-		remember_broker(runs->starting, &runs->starting_count, event_broker(r->fields));
+	remember_broker(cause == KMETA_CAUSE_BROKER_UNFENCED ? &runs->returned
+	                                                     : &runs->unregistered,
+	                event_broker(r->fields));
+	place = place_of_broker(starting, event_broker(r->fields));
+	if (place < starting->count)
+		starting->at[place] = starting->at[--starting->count];
 }
 
 static uint64_t name_hash(const struct event_runs *runs, struct kmeta_bytes name)
@@ -291,18 +288,15 @@ static void count_effects(struct kmeta_effects *effects, const struct transition
 static void note_drops(struct event_runs *runs, struct open_event *o,
                        const struct transition *change)
 {
-	enum { MOST_REPLICAS = 64 };
 	const struct kmeta_bytes were = partition_numbers(change->before, PARTITION_ISR),
-				 isr = partition_numbers(change->after, PARTITION_ISR),
-				 adding = partition_numbers(change->after, PARTITION_ADDING);
+				 isr = partition_numbers(change->after, PARTITION_ISR);
 	/* Only a leader shrinks an ISR, so this also names one that is unknown. */
 	const int32_t leader = isr.size == sizeof(int32_t) ? wire_at32(isr, 0) : change->leader;
 
-	for (size_t i = 0; i < were.size / sizeof(int32_t) && i < MOST_REPLICAS; i++) {
-		const struct lag_drop drop = { leader, wire_at32(were, i) };
+	FOR_EACH_BROKER (id, brokers_to_judge(were)) {
+		const struct lag_drop drop = { leader, id };
 
-		if (!wire_has32(isr, drop.follower) && !wire_has32(adding, drop.follower) &&
-		    !away_of(runs, drop.follower))
+		if (partition_misses(change->after, id) && !away_of(runs, id))
 			buffer_add(&o->harm.drops, &drop, sizeof(drop));
 	}
 }
@@ -596,25 +590,16 @@ static bool says_no_migration(const struct event_record *r)
 	       !fields_integer(r->fields, "zkMigrationState", 0);
 }
 
-/* True if the losses of the open event are the effect of this record. */
-static bool explains(const struct open_event *o, const struct event_rule *rule,
-                     const struct event_record *r)
+/* True if the open event has losses that may be this broker's. */
+static bool has_losses_of(const struct open_event *o, int32_t broker)
 {
-	return is_loss_run(o) && rule->before & EFFECT_LOSS &&
-	       (o->is_unclear || o->event.broker == event_broker(r->fields));
-}
-
-static bool ends_transaction(const struct open_event *o, const struct event_record *r)
-{
-	return is_transaction(o) && r->fields && !r->record->control &&
-	       r->record->type == KMETA_ABORT_TRANSACTION_RECORD;
+	return o->is_open && is_loss_run(o) && (o->is_unclear || o->event.broker == broker);
 }
 
 static bool is_empty_transaction_mark(const struct event_record *r)
 {
-	return r->fields && !r->record->control &&
-	       (r->record->type == KMETA_END_TRANSACTION_RECORD ||
-	        r->record->type == KMETA_ABORT_TRANSACTION_RECORD);
+	return event_is_of_type(r, KMETA_END_TRANSACTION_RECORD) ||
+	       event_is_of_type(r, KMETA_ABORT_TRANSACTION_RECORD);
 }
 
 /*
@@ -624,7 +609,8 @@ static bool is_empty_transaction_mark(const struct event_record *r)
 static bool takes_in_transaction(struct open_event *o, const struct event_rule *rule,
                                  const struct event_record *r)
 {
-	if (is_transaction(o) && (is_election(rule) || ends_transaction(o, r)))
+	if (is_transaction(o) &&
+	    (is_election(rule) || event_is_of_type(r, KMETA_ABORT_TRANSACTION_RECORD)))
 		o->event.cause = KMETA_CAUSE_TRANSACTION_ABORTED;
 	return !is_election(rule);
 }
@@ -668,7 +654,8 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 		return takes_change(o, r);
 	if (tells_quorum(o, r))
 		return true;
-	if (explains(o, rule, r)) {
+	/* The losses of the open event are the effect of this record. */
+	if (rule->before & EFFECT_LOSS && has_losses_of(o, event_broker(r->fields))) {
 		e->effects.shrunk += o->isrs;
 		name_event(o, rule, r);
 		if (e->cause == KMETA_CAUSE_BROKER_STOPPED ||
@@ -688,8 +675,8 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 
 void runs_forget_brokers(struct event_runs *runs)
 {
-	runs->away_count = runs->starting_count = runs->returned_count = runs->unregistered_count =
-		0;
+	runs->away_count = 0;
+	runs->starting.count = runs->returned.count = runs->unregistered.count = 0;
 }
 
 bool runs_end(struct event_runs *runs)
@@ -709,7 +696,7 @@ bool runs_may_explain(const struct event_runs *runs, int32_t broker,
 {
 	const struct open_event *o = &runs->events[runs->current];
 
-	return o->is_open && is_loss_run(o) && (o->is_unclear || o->event.broker == broker) &&
+	return has_losses_of(o, broker) &&
 	       (o->batch_offset == batch->base_offset || o->batch_records >= LONG_RUN);
 }
 
@@ -724,8 +711,7 @@ bool runs_lead_away(const struct event_runs *runs, int32_t broker)
 {
 	const struct open_event *o = &runs->events[runs->current];
 
-	return o->is_open && is_loss_run(o) && (o->is_unclear || o->event.broker == broker) &&
-	       (o->event.effects.moved || o->event.effects.lost);
+	return has_losses_of(o, broker) && (o->event.effects.moved || o->event.effects.lost);
 }
 
 bool runs_was_shut_down(struct event_runs *runs, int32_t broker, const struct kmeta_batch *batch)
@@ -737,23 +723,22 @@ bool runs_was_shut_down(struct event_runs *runs, int32_t broker, const struct km
 
 bool runs_is_starting(const struct event_runs *runs, int32_t broker)
 {
-	return place_of_broker(runs->starting, runs->starting_count, broker) < runs->starting_count;
+	return place_of_broker(&runs->starting, broker) < runs->starting.count;
 }
 
 bool runs_saw_unregistration(const struct event_runs *runs, int32_t broker)
 {
-	return place_of_broker(runs->unregistered, runs->unregistered_count, broker) <
-	       runs->unregistered_count;
+	return place_of_broker(&runs->unregistered, broker) < runs->unregistered.count;
 }
 
 void runs_find_growth(const struct event_runs *runs, struct transition *change)
 {
 	if (change->cause != KMETA_CAUSE_ISR_CHANGED)
 		return;
-	for (size_t i = 0; i < runs->returned_count && change->is_open; i++)
-		if (transition_isr_has(change, runs->returned[i])) {
+	for (size_t i = 0; i < runs->returned.count && change->is_open; i++)
+		if (transition_isr_has(change, runs->returned.at[i])) {
 			change->cause = KMETA_CAUSE_ISR_GROWN;
-			change->broker = runs->returned[i];
+			change->broker = runs->returned.at[i];
 			change->grown = true;
 			change->is_open = change->sets_isr = false;
 		}

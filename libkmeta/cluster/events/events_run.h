@@ -35,6 +35,11 @@ struct away {
 	int64_t offset, time;
 };
 
+struct broker_list {
+	int32_t at[AWAY];
+	size_t count;
+};
+
 /* The open event, the last completed one, and what to remember of earlier ones. */
 struct event_runs {
 	const struct kmeta_image *image;
@@ -49,12 +54,9 @@ struct event_runs {
 	size_t deleted_count;
 	struct away away[AWAY];
 	size_t away_count;
-	int32_t starting[AWAY]; /* brokers that registered and are still fenced */
-	size_t starting_count;
-	int32_t returned[AWAY]; /* brokers that were unfenced */
-	size_t returned_count;
-	int32_t unregistered[AWAY];
-	size_t unregistered_count;
+	struct broker_list starting; /* they have registered, and are still fenced */
+	struct broker_list returned; /* they were unfenced */
+	struct broker_list unregistered;
 };
 
 /*

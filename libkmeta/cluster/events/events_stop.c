@@ -4,6 +4,7 @@
  */
 #include "cluster/events/events_stop.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -26,24 +27,14 @@ struct registration_change {
 	bool fences;
 };
 
-static size_t count_changes(const struct stop_search *s)
-{
-	return s->changes.size / sizeof(struct registration_change);
-}
-
-static const struct registration_change *change_at(const struct stop_search *s, size_t i)
-{
-	return (const struct registration_change *)(const void *)s->changes.at + i;
-}
-
 static void drop_changes_up_to(struct stop_search *s, int64_t offset)
 {
-	while (s->first < count_changes(s) && change_at(s, s->first)->offset <= offset)
+	while (s->first < s->count && s->changes[s->first].offset <= offset)
 		s->first++;
-	if (s->first <= count_changes(s) / 2)
+	if (s->first <= s->count / 2)
 		return;
-	s->changes.size -= s->first * sizeof(struct registration_change);
-	memmove(s->changes.at, change_at(s, s->first), s->changes.size);
+	s->count -= s->first;
+	memmove(s->changes, s->changes + s->first, s->count * sizeof(*s->changes));
 	s->first = 0;
 }
 
@@ -65,7 +56,7 @@ static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
 		                       record.type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD))
 			continue;
 		if (kmeta_decode(dialect, &record, &s->fields, &why) != KMETA_OK) {
-			s->changes.failed |= why.code == KMETA_OUT_OF_MEMORY;
+			s->failed |= why.code == KMETA_OUT_OF_MEMORY;
 			continue;
 		}
 		change = (struct registration_change){
@@ -73,7 +64,7 @@ static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
 			record.type != KMETA_REGISTER_BROKER_RECORD &&
 				fields_integer(&s->fields, "fenced", 0) > 0
 		};
-		buffer_add(&s->changes, &change, sizeof(change));
+		s->failed |= !ARRAY_APPEND(s->changes, s->count, s->capacity, change);
 		s->latest = batch->max_timestamp;
 	}
 }
@@ -100,8 +91,8 @@ static void read_changes(struct stop_search *s, struct kmeta_dialect *dialect, i
 		keep_changes(s, dialect, &batch);
 	else
 		s->latest = INT64_MAX;
-	s->changes.failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
-	s->is_over = status == KMETA_END || status == KMETA_FAILED || s->changes.failed;
+	s->failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
+	s->is_over = status == KMETA_END || status == KMETA_FAILED || s->failed;
 }
 
 bool stop_search_finds(struct stop_search *s, const struct kmeta_dialect *known,
@@ -112,20 +103,18 @@ bool stop_search_finds(struct stop_search *s, const struct kmeta_dialect *known,
 	struct kmeta_dialect dialect = *known;
 
 	/* The record is a change too, so the times after it begin there. */
-	while (!s->is_over &&
-	       (!count_changes(s) || change_at(s, count_changes(s) - 1)->offset < offset))
+	while (!s->is_over && (!s->count || s->changes[s->count - 1].offset < offset))
 		read_changes(s, &dialect, offset);
 	drop_changes_up_to(s, offset);
 	for (size_t i = s->first; i - s->first < CHANGES_LIMIT; i++) {
-		while (i == count_changes(s) && !s->is_over &&
+		while (i == s->count && !s->is_over &&
 		       kmeta_time_span(r->record->timestamp, s->latest) <= LONGEST_SESSION)
 			read_changes(s, &dialect, offset);
-		if (i == count_changes(s) ||
-		    kmeta_time_span(r->record->timestamp, change_at(s, i)->latest) >
-		            LONGEST_SESSION)
+		if (i == s->count ||
+		    kmeta_time_span(r->record->timestamp, s->changes[i].latest) > LONGEST_SESSION)
 			break;
-		if (change_at(s, i)->broker == broker)
-			return change_at(s, i)->fences;
+		if (s->changes[i].broker == broker)
+			return s->changes[i].fences;
 	}
 	return false;
 }
@@ -133,7 +122,7 @@ bool stop_search_finds(struct stop_search *s, const struct kmeta_dialect *known,
 void stop_search_release(struct stop_search *s)
 {
 	kmeta_source_close(s->source);
-	kmeta_buffer_release(&s->changes);
+	free(s->changes);
 	kmeta_fields_release(&s->fields);
 	*s = (struct stop_search){ 0 };
 }

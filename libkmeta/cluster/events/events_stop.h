@@ -14,9 +14,12 @@ struct stop_search {
 	struct kmeta_source *source;
 	bool has_begun; /* any later batch before the first wanted one is misplaced */
 	bool is_over;
-	struct kmeta_buffer changes; /* the records about registrations that it has passed */
-	size_t first;                /* the first of these that the story has not reached */
-	int64_t latest;              /* the highest time since the last of these */
+	bool failed; /* out of memory */
+	/* The records about registrations that it has passed. */
+	struct registration_change *changes;
+	size_t count, capacity;
+	size_t first;   /* the first of these that the story has not reached */
+	int64_t latest; /* the highest time since the last of these */
 	struct kmeta_fields fields;
 };
 

@@ -87,7 +87,7 @@ static void compare_replicas(struct turns *t, const struct transition *change, b
 
 static bool has_running_move(const struct partition *p)
 {
-	return p && (p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING]);
+	return p && partition_is_moving(p);
 }
 
 /* A move that only removes replicas, or whose targets are in sync, ends without having begun. */
