@@ -81,8 +81,7 @@ static struct quota_facts facts_of_quota(const struct applying *a, const struct 
 		                 .kind = QUOTA_KINDS - 1 };
 
 	for (int part = 0; part < QUOTA_PARTS; part++) {
-		for (const struct kmeta_field *p = entity + 1; p < entity + entity->span;
-		     p += p->span)
+		FOR_EACH_ELEMENT (p, entity)
 			if (bytes_are(p[1].value.bytes, parts[part])) {
 				f.forms[part] =
 					p[2].flags & KMETA_VALUE_NULL ? PART_DEFAULT : PART_NAMED;

@@ -121,8 +121,6 @@ static void problems_held(struct problems *p)
 	struct kmeta_bytes key = { 0 }; /* of a setting of the first held topic */
 	int64_t count = 0;
 
-	if (p->status != KMETA_OK)
-		return;
 	FOR_EACH_ENTITY (config, p->image, KMETA_CONFIG, &p->status, p->why)
 		if (!config.unknown && is_config_of_hold(p, config.fields) && !count++)
 			key = config.key;

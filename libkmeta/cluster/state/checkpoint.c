@@ -130,12 +130,11 @@ static void put_voter(struct kmeta_buffer *out, const struct kmeta_voter *voter,
 /* The image has each voter in this form, after a frame. */
 static enum kmeta_status put_voters_of_image(struct checkpoint *c)
 {
-	for (size_t at = 0; at < c->image->voters.size; at += sizeof(int32_t)) {
-		const struct item *item;
-		int32_t id;
+	const int32_t *ids = (const void *)c->image->voters.at;
 
-		memcpy(&id, c->image->voters.at + at, sizeof(id));
-		item = image_node(c->image, KMETA_VOTER, id);
+	for (size_t i = 0; i < c->image->voters.size / sizeof(*ids); i++) {
+		const struct item *item = image_node(c->image, KMETA_VOTER, ids[i]);
+
 		if (item)
 			buffer_add(&c->value, item->value + IMAGE_FRAME,
 			           item->value_size - IMAGE_FRAME);

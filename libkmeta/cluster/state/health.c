@@ -12,11 +12,11 @@ size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_b
 	struct setting_scope scope = scope_of_cluster(image, NULL);
 	size_t highest = 1;
 
-	for (size_t i = 0; i < ids.size / sizeof(int32_t); i++) {
+	FOR_EACH_BROKER (id, ids) {
 		struct setting_value value;
 		size_t minimum;
 
-		scope.broker = wire_at32(ids, i);
+		scope.broker = id;
 		setting_in_effect(scope, NO_TOPIC, MIN_ISR_SETTING, &value);
 		minimum = value.source == SOURCE_BROKER ? setting_replicas(value.text) : common;
 		highest = minimum > highest ? minimum : highest;

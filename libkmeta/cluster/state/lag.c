@@ -198,8 +198,10 @@ static void note_keeping_up(struct lag *lag, const struct partition *p)
 	const struct kmeta_bytes isr = partition_numbers(p, PARTITION_ISR);
 	struct lag_broker *leader = find_lag_broker(lag, p->leader);
 
-	for (size_t i = 0; leader && i < isr.size / sizeof(int32_t); i++) {
-		struct lag_broker *follower = find_lag_broker(lag, wire_at32(isr, i));
+	if (!leader)
+		return;
+	FOR_EACH_BROKER (id, isr) {
+		struct lag_broker *follower = find_lag_broker(lag, id);
 
 		if (follower && follower != leader &&
 		    !(follower->keeps_up && leader->keeps_follower) &&

@@ -43,11 +43,8 @@ static bool add_static_voters(struct kmeta_image *listed, struct kmeta_bytes ids
 	struct kmeta_field id = { .schema = &schema->fields[0], .span = 1 };
 	const struct kmeta_fields fields = { .schema = schema, .at = &id, .count = 1 };
 
-	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
-		int32_t voter;
-
-		memcpy(&voter, ids.data + at, sizeof(voter));
-		id.value.integer = voter;
+	for (size_t i = 0; i < ids.size / sizeof(int32_t); i++) {
+		id.value.integer = ((const int32_t *)(const void *)ids.data)[i];
 		if (!partial_put(listed, KMETA_VOTER, &fields, partial_values(KMETA_VOTER)))
 			return false;
 	}

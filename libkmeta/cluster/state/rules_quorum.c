@@ -12,12 +12,10 @@
 /* Removes all voters, by their ids in image->voters. */
 static void drop_voters(struct kmeta_image *image)
 {
-	for (size_t at = 0; at < image->voters.size; at += sizeof(int32_t)) {
-		int32_t id;
+	const int32_t *ids = (const void *)image->voters.at;
 
-		memcpy(&id, image->voters.at + at, sizeof(id));
-		image_drop_item(image, image_node(image, KMETA_VOTER, id));
-	}
+	for (size_t i = 0; i < image->voters.size / sizeof(*ids); i++)
+		image_drop_item(image, image_node(image, KMETA_VOTER, ids[i]));
 	image->voters.size = 0;
 }
 

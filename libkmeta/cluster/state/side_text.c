@@ -3,7 +3,6 @@
 #include "cluster/state/side_text.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -59,12 +58,9 @@ enum kmeta_status side_text_read(struct side_text *text, const char *path,
 enum kmeta_status side_text_read_in(struct side_text *text, const char *directory, const char *name,
                                     struct kmeta_finding *why)
 {
-	enum kmeta_status status;
-	char *path;
+	char *path = string_format("%s/%s", directory, name);
+	const enum kmeta_status status = side_text_read(text, path, why);
 
-	if (asprintf(&path, "%s/%s", directory, name) < 0)
-		return finding_memory(why);
-	status = side_text_read(text, path, why);
 	if (status == KMETA_FAILED)
 		finding_detach(why, directory);
 	free(path);

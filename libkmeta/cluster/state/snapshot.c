@@ -87,17 +87,13 @@ static struct kmeta_field *snapshot_field(struct kmeta_fields *fields,
 static bool pad_directories(struct snapshot *s, struct partition_state *state)
 {
 	const size_t size = state->arrays[PARTITION_REPLICAS].size / 4 * IMAGE_ID;
-	char *zeros;
 
 	if (state->arrays[PARTITION_DIRECTORIES].size || !size)
 		return true;
 	s->value.size = 0;
-	zeros = buffer_room(&s->value, size);
-	if (!zeros)
-		return false;
-	memset(zeros, 0, size);
-	state->arrays[PARTITION_DIRECTORIES] = (struct kmeta_bytes){ (uint8_t *)zeros, size };
-	return true;
+	buffer_fill(&s->value, 0, size);
+	state->arrays[PARTITION_DIRECTORIES] = kmeta_buffer_bytes(&s->value);
+	return s->value.size == size;
 }
 
 static void use_schema(struct snapshot *s, const struct kmeta_schema *schema)
@@ -252,14 +248,12 @@ static void hide_unknown_resource(struct snapshot *s)
 static enum kmeta_status fill_item(struct snapshot *s, const struct item *item,
                                    struct kmeta_finding *why)
 {
-	const struct kmeta_schema *newest = kind_newest_schema(item->kind),
-				  *schema = schema_of(s, item->kind);
-	const struct kmeta_bytes value = { item->value, item->value_size };
+	const struct kmeta_schema *schema = schema_of(s, item->kind);
 	enum kmeta_status status;
 
-	if (schema == newest)
-		return encode_reread(newest, value, &s->fields, why);
-	status = encode_reread(newest, value, &s->newest, why);
+	if (schema == kind_newest_schema(item->kind))
+		return item_decode(item, &s->fields, why);
+	status = item_decode(item, &s->newest, why);
 	if (status != KMETA_OK)
 		return status;
 	s->value.size = 0;
