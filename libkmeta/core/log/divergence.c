@@ -5,10 +5,10 @@
 #include <fcntl.h>
 #include <sys/param.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "core/base/directory.h"
 #include "core/base/finding.h"
+#include "core/base/port.h"
 #include "core/record/batch.h"
 
 static struct divergence nothing_in_common(const struct trail *trail, int64_t first_offset)
@@ -129,8 +129,7 @@ static bool has_last_batch(const struct file_end *end, const char *path)
 	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	const bool has = fd < 0 || anchor_holds(&end->batch, fd);
 
-	if (fd >= 0)
-		close(fd);
+	close_if_open(fd);
 	return has;
 }
 

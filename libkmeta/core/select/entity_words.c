@@ -70,7 +70,7 @@ bool entity_is_printed_quota(const struct kmeta_entity *quota, const char *word)
 {
 	const struct kmeta_field *parts = fields_must_have(quota->fields, "entity");
 
-	for (const struct kmeta_field *p = parts + 1; p < parts + parts->span; p += p->span)
+	FOR_EACH_ELEMENT (p, parts)
 		if ((p > parts + 1 && *word++ != ',') || !skip_printed(&word, p[1].value.bytes) ||
 		    *word++ != ':' || !skip_printed(&word, name_of_quota_part(p)))
 			return false;
@@ -82,7 +82,7 @@ static bool is_quota_of(const struct kmeta_entity *quota, const char *type, cons
 {
 	const struct kmeta_field *parts = fields_must_have(quota->fields, "entity");
 
-	for (const struct kmeta_field *p = parts + 1; p < parts + parts->span; p += p->span)
+	FOR_EACH_ELEMENT (p, parts)
 		if ((!type || bytes_are(p[1].value.bytes, type)) &&
 		    is_name_matched(glob, name_of_quota_part(p)))
 			return true;

@@ -77,8 +77,8 @@ void kmeta_topics_free(struct kmeta_topics *topics)
 {
 	if (!topics)
 		return;
-	for (size_t i = 0; i < topics->own.table.capacity; i++)
-		free(topics->own.table.slots[i].value);
+	FOR_EACH_VALUE (struct topic, topic, &topics->own.table)
+		free(topic);
 	table_release(&topics->own.table);
 	table_release(&topics->own.marked);
 	kmeta_buffer_release(&topics->acl);
