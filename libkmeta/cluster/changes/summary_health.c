@@ -134,7 +134,7 @@ static struct summary_entry *add_to_health(struct summary *s, enum summary_healt
 }
 
 struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
-                                         const struct transition *t)
+                                         const struct transition *t, bool is_listed)
 {
 	const enum summary_health health = change_of_health(s, t);
 	const bool is_unclean = is_unclean_election(s, t);
@@ -144,21 +144,9 @@ struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_c
 		entry = add_to_health(s, health, change, t);
 	if (!is_unclean)
 		return entry;
-	if (entry)
+	if (entry && is_listed)
 		summary_relate(s, entry, change);
 	return add_to_health(s, WENT_UNCLEAN, change, t);
-}
-
-void summary_count_health(struct summary *s, const struct kmeta_change *change,
-                          const struct transition *t)
-{
-	const enum summary_health health = change_of_health(s, t);
-	const bool is_unclean = is_unclean_election(s, t);
-
-	if (health != SUMMARY_HEALTHS && !(is_unclean && health == CAME_BACK))
-		add_to_health(s, health, change, t);
-	if (is_unclean)
-		add_to_health(s, WENT_UNCLEAN, change, t);
 }
 
 /* ---- partitions that a new min.insync.replicas leaves below it ---- */

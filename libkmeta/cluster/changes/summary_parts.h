@@ -53,13 +53,9 @@ struct summary_entry *summary_add_acl(struct summary *s, const struct kmeta_chan
 void summary_transition(const struct summary *s, struct transition *t,
                         const struct partition *before, const struct partition *after);
 
-/* Returns the entry about the health of the partition. NULL: that did not change. */
+/* Returns the entry about the health of the partition, which counts it. NULL: that did not change. */
 struct summary_entry *summary_add_health(struct summary *s, const struct kmeta_change *change,
-                                         const struct transition *transition);
-
-/* Only counts the partition in such entries, for a change that is not listed. */
-void summary_count_health(struct summary *s, const struct kmeta_change *change,
-                          const struct transition *transition);
+                                         const struct transition *transition, bool is_listed);
 
 /* Write the clauses that cover several changes. */
 void summary_finish_acls(struct summary *s, struct summary_entry *entry);
