@@ -52,15 +52,6 @@ static struct move_start *start_of_move(const struct planner *p, const struct pa
 	return map_find(&p->starts, MAP_KEY(address));
 }
 
-/* Within one run of a log, a value that is unknown in both states has not been written in between. */
-static bool share_unknown_values(const struct reassignment_request *r)
-{
-	if (partial_is_rewound(r->from) && partial_is_rewound(r->to))
-		return !strcmp(r->from->rewound.snapshot, r->to->rewound.snapshot);
-	return partial_lacks_base(r->from) && partial_lacks_base(r->to) &&
-	       r->from->partial_from == r->to->partial_from;
-}
-
 static bool have_same_replicas(const struct reassignment_request *r, const struct partition *a,
                                const struct partition *b)
 {
@@ -71,7 +62,7 @@ static bool have_same_replicas(const struct reassignment_request *r, const struc
 		const unsigned bit = 1U << arrays[i];
 
 		if ((a->unknown ^ b->unknown) & bit ||
-		    (a->unknown & bit && !share_unknown_values(r)) ||
+		    (a->unknown & bit && !partial_share_unknown(r->from, r->to)) ||
 		    !bytes_equal(partition_numbers(a, arrays[i]), partition_numbers(b, arrays[i])))
 			return false;
 	}
@@ -96,29 +87,27 @@ static enum kmeta_status add_to_file(struct planner *p, struct kmeta_bytes topic
                                      const struct partition *target)
 {
 	const struct kmeta_bytes replicas = partition_numbers(target, PARTITION_REPLICAS);
-	const size_t count = target->counts[PARTITION_REPLICAS];
 	struct kmeta_buffer *out = &p->entries;
 
-	for (size_t i = 0; i < count; i++)
-		if (!image_has_node(p->request->from, KMETA_BROKER, wire_at32(replicas, i)))
+	FOR_EACH_BROKER (id, replicas) {
+		if (!image_has_node(p->request->from, KMETA_BROKER, id))
 			return finding_refuse(
 				p->why, KMETA_BAD_ARGUMENT, nullptr,
 				REFUSAL
 				"%.*s/%d needs broker %d, which is not registered in the first "
 				"state; start that broker, or leave the topic out with --not-topic",
-				BYTES_ARGS(topic), target->id, wire_at32(replicas, i));
-	for (size_t i = 0; i < count; i++)
-		if (health_is_fenced(
-			    image_node(p->request->from, KMETA_BROKER, wire_at32(replicas, i))))
-			node_set_insert(&p->result->fenced, wire_at32(replicas, i));
+				BYTES_ARGS(topic), target->id, id);
+		if (health_is_fenced(image_node(p->request->from, KMETA_BROKER, id)))
+			node_set_insert(&p->result->fenced, id);
+	}
 	if (++p->moved > MOST_REASSIGNED)
 		return KMETA_OK;
 	IN_OBJECT (out, nullptr) {
 		member_bytes(out, "topic", topic);
 		member_number(out, "partition", target->id);
 		IN_ARRAY (out, "replicas")
-			for (size_t i = 0; i < count; i++)
-				member_number(out, nullptr, wire_at32(replicas, i));
+			FOR_EACH_BROKER (id, replicas)
+				member_number(out, nullptr, id);
 	}
 	return KMETA_OK;
 }

@@ -71,8 +71,7 @@ unsigned diff_uncertain_kinds(const struct kmeta_image *before, const struct kme
 {
 	unsigned found = partial_kinds(before) | partial_kinds(after);
 
-	if (partial_is_rewound(before) && partial_is_rewound(after) &&
-	    !strcmp(before->rewound.snapshot, after->rewound.snapshot))
+	if (partial_is_rewound(before) && partial_share_unknown(before, after))
 		return kinds_affected_within_log(before, after) & wanted;
 	if (wanted & ~found & 1U << KMETA_TOPIC)
 		found |= kinds_of_unknown_changes(before, after) & 1U << KMETA_TOPIC;
@@ -176,7 +175,7 @@ bool diff_may_miss_entities(const struct kmeta_image *a, const struct kmeta_imag
 	if ((!partial_lacks_base(a) && !partial_lacks_base(b)) ||
 	    (knows_wanted_topics(a, scope.filter) && knows_wanted_topics(b, scope.filter)))
 		return false;
-	if (!partial_lacks_base(a) || !partial_lacks_base(b) || a->partial_from != b->partial_from)
+	if (!partial_share_unknown(a, b))
 		return true;
 	/* Every point before the log gets the same empty state. */
 	if (end <= a->partial_from)

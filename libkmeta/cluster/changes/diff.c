@@ -195,14 +195,18 @@ static void report_pair(struct diff *d, const struct kmeta_entity *before,
 {
 	struct kmeta_change change = { before, after };
 	struct kmeta_fields fields;
-	struct kmeta_entity added;
+	struct kmeta_entity marked;
 
-	if (!before && after->unknown) {
+	if (after && after->unknown) {
 		fields = *after->fields;
-		fields.irregular |= CHANGE_IS_ADDITION;
-		added = *after;
-		added.fields = &fields;
-		change.after = &added;
+		if (!before)
+			fields.irregular |= CHANGE_IS_ADDITION;
+		else if (before->unknown & after->unknown &&
+		         !partial_share_unknown(d->before.image, d->after.image))
+			fields.irregular |= CHANGE_MAY_HIDE_MORE;
+		marked = *after;
+		marked.fields = &fields;
+		change.after = &marked;
 	}
 	if (!(before && after && kmeta_entity_same(before, after)))
 		d->stopped = !d->seen(d->context, &change);

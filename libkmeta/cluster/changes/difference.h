@@ -8,9 +8,15 @@
 
 /*
  * Private bits for "irregular" in the fields of an entity with unknown values, since the public struct of
- * a change has no room for them: it is known to be added, may not have existed, or has a masked secret.
+ * a change has no room for them: it is known to be added, may not have existed, has a masked secret, or
+ * may differ in a value that neither side knows.
  */
-enum { CHANGE_IS_ADDITION = 1 << 16, CHANGE_IS_UNPROVEN = 1 << 17, CHANGE_IS_MASKED = 1 << 18 };
+enum {
+	CHANGE_IS_ADDITION = 1 << 16,
+	CHANGE_IS_UNPROVEN = 1 << 17,
+	CHANGE_IS_MASKED = 1 << 18,
+	CHANGE_MAY_HIDE_MORE = 1 << 19
+};
 
 /* True if the only side is a config, quota or feature that may not have been set. */
 static inline bool change_is_unproven(const struct kmeta_change *change)

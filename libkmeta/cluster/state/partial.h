@@ -23,6 +23,14 @@ static inline bool partial_lacks_base(const struct kmeta_image *image)
 	return image->is_partial && !image->rewound.snapshot;
 }
 
+/* True for two states of one run of a log. A value that both lack has not been written in between. */
+static inline bool partial_share_unknown(const struct kmeta_image *a, const struct kmeta_image *b)
+{
+	if (partial_is_rewound(a) && partial_is_rewound(b))
+		return !strcmp(a->rewound.snapshot, b->rewound.snapshot);
+	return partial_lacks_base(a) && partial_lacks_base(b) && a->partial_from == b->partial_from;
+}
+
 /* True if a finding may only be due to the missing part of the log. */
 bool partial_excuses(const struct kmeta_image *image, enum kmeta_code code);
 

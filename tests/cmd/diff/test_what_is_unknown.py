@@ -40,6 +40,18 @@ def test_the_status_is_1_only_if_a_selected_change_is_certain(values, options, s
     kmeta('diff', form, *options, SINCE, 'aged', statuses=(status,))
 
 
+def test_values_that_two_backups_both_lack_may_differ():
+    """Between the backups the replicas change, which neither of them still shows."""
+    values = {**dict(enumerate(FIRST)), 150: made.partition_change(A, 0, replicas=[2, 1]),
+              **dict.fromkeys((120, 320), made.partition_change(A, 0, replicas=[1, 2]))}
+    aging.write_logs(values, START, 130, 400)
+    Path('aged').rename('first')
+    aging.age('whole', 300, 390)
+    for options in [], ['--summary'], ['--stat'], ['--partial']:
+        assert 'epochs' not in kmeta('diff', *options, 'first@110', 'aged@310', statuses=(1,)).stdout
+    assert 'replicas [1,2] -> [2,1]' in kmeta('diff', 'whole@110', 'whole@310', statuses=(1,)).stdout
+
+
 def test_missing_records_keep_status_2():
     write_logs(SHRINK, made.topic('new', B))
     made.write_metadata(Path('aged'), f'{0:020}.log', b''.join(batch([each], offset=at) for at, each in enumerate(FIRST)))
