@@ -7,6 +7,7 @@
 #include "cluster/state/partial.h"
 #include "core/base/path.h"
 #include "core/log/gaps.h"
+#include "core/log/log_walk.h"
 #include "core/log/source.h"
 
 static bool has_point(const struct log_replay *r)
@@ -30,14 +31,13 @@ static enum kmeta_status find_state_after_gap(struct log_replay *r, struct kmeta
 		            .why = why };
 	struct logdir dir = { .checkpoints = r->splice ? r->splice->checkpoints
 		                                       : (struct logdir_files){ 0 } };
-	const bool is_listed = !r->splice && r->path && strcmp(r->path, "-") != 0 &&
-	                       path_is_directory(r->path) &&
-	                       logdir_open(&dir, r->path, true, why) == KMETA_OK;
-	enum kmeta_status status;
+	const bool is_listed = !r->splice && r->path && strcmp(r->path, "-") != 0;
+	enum kmeta_status status = is_listed ? log_walk_list(&dir, r->path, why) : KMETA_OK;
 
 	l.options.report = NULL;
 	l.options.strict = false;
-	status = steps_begin(&steps, r->options.dialect, why);
+	if (status == KMETA_OK)
+		status = steps_begin(&steps, r->options.dialect, why);
 	if (status == KMETA_OK)
 		status = loader_borrow_lost_names(&l, &dir, r->steps->end_offset,
 		                                  r->steps->batch.base_offset);
