@@ -3,16 +3,7 @@
 #include "reread.h"
 
 #include "command.h"
-
-/* Keeps the first error that is found. */
-static bool reread_report(void *context, const struct kmeta_finding *finding)
-{
-	struct kmeta_finding *first = context;
-
-	if (first->code == KMETA_SOUND && kmeta_code_severity(finding->code) == KMETA_ERROR)
-		*first = *finding;
-	return true;
-}
+#include "core/base/findings.h"
 
 enum kmeta_status reread_verify(struct common *c, const char *address, const char *shown,
                                 unsigned checks, struct kmeta_finding *why)
@@ -24,8 +15,8 @@ enum kmeta_status reread_verify(struct common *c, const char *address, const cha
 		                                      .context = c };
 	struct kmeta_finding first = { .code = KMETA_SOUND };
 	struct kmeta_verify_totals totals;
-	enum kmeta_status status =
-		kmeta_verify(&address, 1, &options, reread_report, &first, &totals, why);
+	enum kmeta_status status = kmeta_verify(&address, 1, &options, findings_keep_first_error,
+	                                        &first, &totals, why);
 
 	if (status == KMETA_OK && first.code == KMETA_SOUND)
 		return KMETA_OK;

@@ -62,7 +62,7 @@ static time_t silence_of_host(const struct browser *b, const char *copy)
 	time_t heard = time_of_file(about), silence;
 
 	if (logdir_open(&dir, copy, true, &ignored) == KMETA_OK && dir.segments.count)
-		heard = MAX(heard, time_of_file(dir.segments.at[dir.segments.count - 1].path));
+		heard = MAX(heard, time_of_file(newest_file(&dir.segments)->path));
 	logdir_release(&dir);
 	free(about);
 	silence = time(NULL) - heard;

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../../common.h"
+#include "cluster/timeline/timeline.h"
 #include "core/base/table.h"
 #include "core/log/pages.h"
 
@@ -16,20 +17,6 @@
 enum { REFRESH_EVERY = 500 };
 
 /* ---- files that change ---- */
-
-/* The first record decides, not the name of the file. */
-static bool tell_checkpoint(struct model *m)
-{
-	struct kmeta_fields fields = { 0 };
-	struct kmeta_finding why;
-	struct line line;
-	bool found = rows_first(m->rows, &line) == ROW_FOUND && !line.damage &&
-	             line.row->record.control && rows_decode(&line, &fields, &why) &&
-	             kmeta_fields_find(&fields, "lastContainedLogTimestamp");
-
-	kmeta_fields_release(&fields);
-	return found;
-}
 
 /* Cut long paths at the beginning, since their ends differ. */
 static const char *name_of(const struct model *m, const struct kmeta_finding *why)
@@ -75,7 +62,7 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 	m->cursor.selected.is_on = false;
 	if (!rows_reload(m->rows, pages) || !index_renew(m->index, pages, true, m->wake[1]))
 		m->is_lost = true;
-	m->is_checkpoint = tell_checkpoint(m);
+	m->is_checkpoint = m->index->timeline->is_checkpoint;
 	filter_start(m);
 	if (model_follows(m))
 		cursor_move(m, TO_END, 1);
@@ -137,7 +124,7 @@ static uint64_t hash_of_input(uint64_t hash, const char *path)
 		hash = table_hash(hash, &file->offset, sizeof(file->offset));
 	hash = table_hash(hash, &dir.segments.count, sizeof(dir.segments.count));
 	if (dir.segments.count)
-		hash = hash_of_file_end(hash, dir.segments.at[dir.segments.count - 1].path);
+		hash = hash_of_file_end(hash, newest_file(&dir.segments)->path);
 	logdir_release(&dir);
 	return hash;
 }
@@ -306,7 +293,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 		return finding_memory(why);
 	rows_set(m->rows, &options);
 	rows_serve_screen(m->rows);
-	m->is_checkpoint = tell_checkpoint(m);
+	m->is_checkpoint = m->index->timeline->is_checkpoint;
 	if (!index_start(m->index, m->wake[1]))
 		model_complain(m, "cannot index the log: failed to start a thread");
 	return KMETA_OK;

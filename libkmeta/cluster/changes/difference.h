@@ -74,6 +74,10 @@ struct field_pair {
 	const struct kmeta_field *before, *after;
 };
 
+/* True if two lists of structs, strings or UUIDs differ at most in order. Sets `failed` if memory runs out. */
+bool lists_have_same_members(const struct kmeta_fields *before, const struct kmeta_fields *after,
+                             const struct field_pair *lists, bool *failed);
+
 /* No entity has more fields. */
 enum { CHANGE_FIELDS = 32 };
 

@@ -157,14 +157,12 @@ static bool has_fallen_unlisted(const struct summary *s, const struct partition 
 {
 	enum { BELOW = HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR };
 	const struct kmeta_image *earlier = s->images[0];
-	const struct topic *topic;
 	const struct partition *was;
 
 	if ((health_of_partition(s->images[1], p) & (BELOW | HEALTH_LEADERLESS)) != BELOW ||
 	    p->unknown & UNKNOWN_LEADER)
 		return false;
-	topic = image_topic(earlier, p->topic->id);
-	was = topic ? image_partition(earlier, topic, p->id) : NULL;
+	was = image_partition(earlier, image_topic(earlier, p->topic->id), p->id);
 	if (!was ||
 	    (health_if_known(earlier, was) | health_unknown(earlier, was)) & HEALTH_UNDER_MIN_ISR)
 		return false;

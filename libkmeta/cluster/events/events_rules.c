@@ -4,7 +4,9 @@
 
 #include <string.h>
 
+#include "cluster/changes/difference.h"
 #include "cluster/state/javamap.h"
+#include "cluster/state/record_loss.h"
 #include "core/base/buffer.h"
 #include "core/base/levels.h"
 #include "core/print/entity.h"
@@ -366,58 +368,25 @@ static void put_event_fields(struct kmeta_buffer *out, const struct kmeta_fields
 	}
 }
 
-/*
- * Returns a sum that does not depend on the order of the entries, since Kafka's maps have no fixed
- * order.
- */
-static uint64_t sum_of_entries(const struct event_record *r, const struct kmeta_buffer *list)
-{
-	uint64_t sum = 0;
-
-	for (size_t begin = 0, end; begin < list->size; begin = end + 1) {
-		for (end = begin; end < list->size && !strchr("[,]", list->at[end]);)
-			end++;
-		sum += table_hash(r->image->seed, list->at + begin, end - begin);
-	}
-	return sum;
-}
-
+/* Kafka's maps have no fixed order. */
 static bool has_other_entries(const struct event_record *r, const char *name, bool *failed)
 {
-	const struct kmeta_field *a = r->known ? kmeta_fields_find(r->known, name) : NULL,
-				 *b = kmeta_fields_find(r->fields, name);
-	struct kmeta_buffer was = { 0 }, is = { 0 };
-	bool differs;
+	const struct field_pair lists = { .before = r->known ? kmeta_fields_find(r->known, name)
+		                                             : NULL,
+		                          .after = kmeta_fields_find(r->fields, name) };
 
-	if (!a || !b)
+	if (!lists.before || !lists.after)
 		return false;
-	kmeta_field_text(&was, r->known, a, 0);
-	kmeta_field_text(&is, r->fields, b, 0);
-	differs = sum_of_entries(r, &was) != sum_of_entries(r, &is);
-	*failed |= !buffer_close(&was);
-	*failed |= !buffer_close(&is);
-	return differs;
-}
-
-/* A registration without any directory is that of an older release, and says nothing. */
-static bool lacks_former_directory(const struct event_record *r)
-{
-	enum { MOST_DIRECTORIES = 256 };
-	const struct kmeta_bytes are = fields_bytes(r->fields, "logDirs");
-	const struct kmeta_bytes were = r->known && are.size ? fields_bytes(r->known, "logDirs")
-	                                                     : (struct kmeta_bytes){ 0 };
-
-	for (size_t i = 0; i < were.size / IMAGE_ID && i < MOST_DIRECTORIES; i++)
-		if (!wire_has(are, were.data + i * IMAGE_ID, IMAGE_ID))
-			return true;
-	return false;
+	return lists.after->schema->flags & KMETA_FIELD_ARRAY
+	               ? !lists_have_same_members(r->known, r->fields, &lists, failed)
+	               : !is_same_field(r, name);
 }
 
 unsigned event_registration_changes(const struct event_record *r, bool *failed)
 {
 	return (has_other_entries(r, "endPoints", failed) ? OTHER_ADDRESS : 0U) |
 	       (has_other_entries(r, "features", failed) ? OTHER_FEATURES : 0U) |
-	       (lacks_former_directory(r) ? OTHER_DIRECTORY : 0U);
+	       (r->known && broker_loses_directory(r->known, r->fields) ? OTHER_DIRECTORY : 0U);
 }
 
 static void put_registration(struct kmeta_buffer *out, const struct event_record *r)

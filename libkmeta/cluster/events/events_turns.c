@@ -198,13 +198,6 @@ void turns_note_broker(struct turns *t, int32_t id, enum broker_service before,
 
 /* ---- throttles ---- */
 
-#define THROTTLED "replication.throttled."
-
-bool config_is_throttle(struct kmeta_bytes name)
-{
-	return bytes_find(name, THROTTLED);
-}
-
 static void add_throttle_turn(struct turns *t, struct kmeta_bytes resource, struct kmeta_bytes name,
                               bool begins, int64_t time)
 {

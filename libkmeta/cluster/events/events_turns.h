@@ -93,8 +93,6 @@ void turns_note_broker(struct turns *t, int32_t id, enum broker_service before,
  */
 bool turns_is_new_broker(const struct kmeta_image *image, int32_t id, bool is_first_registration);
 
-bool config_is_throttle(struct kmeta_bytes name);
-
 /* Call these for each CONFIG_RECORD, and before a topic is deleted. */
 void turns_note_config(struct turns *t, const struct kmeta_fields *config, int64_t time);
 void turns_note_deletion(struct turns *t, const struct kmeta_image *image,

@@ -124,16 +124,9 @@ static void problems_one_replica(struct problems *p)
 
 static void judge_throttle(struct problems *p, const struct kmeta_entity *entity)
 {
-	static const char *const names[] = { "leader.replication.throttled.rate",
-		                             "follower.replication.throttled.rate",
-		                             "leader.replication.throttled.replicas",
-		                             "follower.replication.throttled.replicas" };
 	struct stored_setting s = item_setting(image_item(p->image, KMETA_CONFIG, entity->key));
-	bool is_throttle = false;
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-		is_throttle |= bytes_are(s.name, names[i]);
-	if (!is_throttle || !s.value.size || !problem_begin(p))
+	if (!config_is_throttle(s.name) || !s.value.size || !problem_begin(p))
 		return;
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p,

@@ -12,8 +12,7 @@
 /* A folder of copied segments, even with the bootstrap snapshot, does not show whether the node has others. */
 static bool is_folder_of_node(const struct logdir *dir)
 {
-	return (dir->checkpoints.count && dir->checkpoints.at[dir->checkpoints.count - 1].offset) ||
-	       logdir_is_of_metadata(dir->path, ".") ||
+	return newest_snapshot_end(dir) || logdir_is_of_metadata(dir->path, ".") ||
 	       bytes_are(path_last_component(dir->path), METADATA_DIRECTORY);
 }
 

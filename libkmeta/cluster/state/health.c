@@ -121,9 +121,7 @@ const struct partition *partition_of_fields(const struct kmeta_image *image,
 	const uint8_t *id = fields_bytes(fields, "topicId").data;
 	const struct topic *topic = id ? image_topic(image, id) : NULL;
 
-	return topic ? image_partition(image, topic,
-	                               (int32_t)fields_integer(fields, "partitionId", -1))
-	             : NULL;
+	return image_partition(image, topic, (int32_t)fields_integer(fields, "partitionId", -1));
 }
 
 static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)

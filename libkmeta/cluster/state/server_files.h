@@ -94,4 +94,13 @@ const struct config *configs_next_for(const struct configs *configs, int32_t bro
 const struct config *configs_next_of_controller(const struct configs *configs,
                                                 const struct config *previous);
 
+/* Kafka stores IPv6 addresses without brackets. */
+static inline struct kmeta_bytes host_without_brackets(struct kmeta_bytes host)
+{
+	const size_t bracket =
+		host.size > 1 && host.data[0] == '[' && host.data[host.size - 1] == ']';
+
+	return (struct kmeta_bytes){ host.data + bracket, host.size - 2 * bracket };
+}
+
 #endif

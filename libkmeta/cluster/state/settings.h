@@ -109,4 +109,12 @@ bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic);
 const struct item *image_config(const struct kmeta_image *image, int64_t type,
                                 struct kmeta_bytes resource, const char *name);
 
+/* Part of the names of the four configs with which a reassignment is throttled. */
+#define THROTTLED "replication.throttled."
+
+static inline bool config_is_throttle(struct kmeta_bytes name)
+{
+	return bytes_find(name, THROTTLED);
+}
+
 #endif

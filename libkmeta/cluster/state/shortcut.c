@@ -128,7 +128,7 @@ static void keep_applied(const struct topic *topic, struct kmeta_image *written)
 	const struct topic *changed = image_topic(written, topic->id);
 
 	FOR_EACH_PARTITION (p, topic) {
-		struct partition *later = changed ? image_partition(written, changed, p->id) : NULL;
+		struct partition *later = image_partition(written, changed, p->id);
 
 		if (later && p->shortcut & HAS_LEADER)
 			later->unknown |= UNKNOWN_LEADER;

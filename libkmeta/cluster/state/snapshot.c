@@ -41,13 +41,18 @@ static int64_t lowest_level(enum kmeta_entity_kind kind)
 	return record_level(kinds[kind].type, 0);
 }
 
+static bool is_of_4(const struct snapshot *s)
+{
+	return s->image->past_zookeeper || level_of(s) > LAST_ZOOKEEPER;
+}
+
 /*
  * Releases up to 3.9 always write the state of the ZooKeeper migration; later ones ignore it. With
  * KMETA_WALK_NEWEST it is included only if a migration began.
  */
 static bool migration_is_written(const struct snapshot *s, const struct item *item)
 {
-	if (s->image->past_zookeeper || level_of(s) > LAST_ZOOKEEPER)
+	if (is_of_4(s))
 		return false;
 	if (s->flags & KMETA_WALK_NEWEST)
 		return item->value[IMAGE_FRAME] != 0 || item->unknown;
@@ -215,11 +220,6 @@ static bool fill_partition(struct snapshot *s, const struct partition *p, uint64
 	take_values(s, p, &state);
 	s->partition_fields.irregular = (unsigned)p->topic->storage << SNAPSHOT_STORAGE_SHIFT;
 	return true;
-}
-
-static bool is_of_4(const struct snapshot *s)
-{
-	return s->image->past_zookeeper || level_of(s) > LAST_ZOOKEEPER;
 }
 
 /*

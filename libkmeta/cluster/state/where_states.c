@@ -100,7 +100,7 @@ static enum kmeta_status entity_after(struct where_states *s, const struct repla
 	}
 	topic = r->partition->sets & s->attributes ? image_topic(r->image, r->partition->topic_id)
 	                                           : nullptr;
-	partition = topic ? image_partition(r->image, topic, r->partition->id) : nullptr;
+	partition = image_partition(r->image, topic, r->partition->id);
 	if (!partition)
 		return KMETA_END;
 	return snapshot_partition(&s->form, partition, after) ? KMETA_OK : finding_memory(r->why);

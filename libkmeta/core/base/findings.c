@@ -151,3 +151,14 @@ void findings_release(struct findings *f)
 	free(f->at);
 	*f = (struct findings){ 0 };
 }
+
+bool findings_keep_first_error(void *context, const struct kmeta_finding *finding)
+{
+	struct kmeta_finding *first = context;
+
+	if (first->code == KMETA_SOUND && kmeta_code_severity(finding->code) == KMETA_ERROR) {
+		*first = *finding;
+		first->file = NULL;
+	}
+	return true;
+}

@@ -33,6 +33,9 @@ void findings_select(struct findings *f,
                      bool (*keep)(void *context, const struct kmeta_finding *finding),
                      void *context);
 
+/* A callback that copies the first error, without its file, to a finding whose code is KMETA_SOUND. */
+bool findings_keep_first_error(void *context, const struct kmeta_finding *finding);
+
 void findings_sort(struct findings *f);
 void findings_release(struct findings *f);
 

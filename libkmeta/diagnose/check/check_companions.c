@@ -10,7 +10,6 @@
 #include "core/base/finding.h"
 #include "core/base/wire.h"
 #include "core/record/batch.h"
-#include "diagnose/node/disk.h"
 #include "diagnose/node/rotated.h"
 
 enum {

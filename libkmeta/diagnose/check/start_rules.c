@@ -67,9 +67,8 @@ static struct kmeta_bytes isr_key(struct start_rules *s, const struct replay *r,
 static bool doubled_member_leaves(struct start_rules *s, const struct replay *r,
                                   struct kmeta_bytes isr)
 {
-	const struct topic *topic = replay_topic(r);
 	const struct partition *partition =
-		topic ? image_partition(r->image, topic, r->partition->id) : NULL;
+		image_partition(r->image, replay_topic(r), r->partition->id);
 	const struct kmeta_bytes before =
 		partition ? partition_numbers(partition, PARTITION_ISR) : bytes_of("");
 

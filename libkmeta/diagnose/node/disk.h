@@ -127,18 +127,6 @@ struct disk {
 KMETA_CHECKED enum kmeta_status disk_recall_past(struct disk *disk, struct problems_input input,
                                                  struct kmeta_finding *why);
 
-/* NULL: the list is empty. */
-static inline const struct logdir_file *newest_file(const struct logdir_files *files)
-{
-	return files->count ? &files->at[files->count - 1] : nullptr;
-}
-
-/* Returns the end offset of the newest snapshot. 0: there is none. */
-static inline int64_t newest_snapshot_end(const struct logdir *dir)
-{
-	return dir->checkpoints.count ? newest_file(&dir->checkpoints)->offset : 0;
-}
-
 /* True if its quorum-state names a leader other than node "id". */
 static inline bool disk_has_followed(const struct disk *disk, int32_t id)
 {

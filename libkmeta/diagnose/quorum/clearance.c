@@ -176,15 +176,13 @@ static bool has_missed_shutdown(const struct comparison *m)
  */
 static bool may_be_outdated(const struct comparison *m, const struct partition *p)
 {
-	const struct topic *topic;
 	const struct partition *known;
 
 	if (has_missed_shutdown(m))
 		return true;
 	if (!has_registered_since(m) || !replica_may_lead(p, m->node))
 		return false;
-	topic = image_topic(m->q->state, p->topic->id);
-	known = topic ? image_partition(m->q->state, topic, p->id) : NULL;
+	known = image_partition(m->q->state, image_topic(m->q->state, p->topic->id), p->id);
 	return (int64_t)p->leader_epoch - (known ? known->leader_epoch : -1) >= 2;
 }
 
@@ -294,8 +292,7 @@ static bool may_drop_only_copy(const struct comparison *m, const struct folder *
 	const struct topic *topic = folder->has_id
 	                                    ? image_topic(m->live, folder->topic_id)
 	                                    : image_topic_named(m->live, folder->parts.topic);
-	const struct partition *p =
-		topic ? image_partition(m->live, topic, folder->parts.partition) : NULL;
+	const struct partition *p = image_partition(m->live, topic, folder->parts.partition);
 	const bool is_stray = folder->parts.suffix == KMETA_STRAY_MARKED;
 
 	if (!folder_has_records(folder))

@@ -70,18 +70,11 @@ void scram_put_first(struct scram *s, struct kmeta_buffer *out)
 /* Reads the first attribute of a message and removes it from the message. */
 static bool take_attribute(struct kmeta_bytes *message, char *name, struct kmeta_bytes *value)
 {
-	const uint8_t *comma;
-
-	if (message->size < 2 || message->data[1] != '=')
+	if (message->size < 2 || message->data[0] == ',' || message->data[1] != '=')
 		return false;
 	*name = (char)message->data[0];
-	comma = memchr(message->data, ',', message->size);
-	value->data = message->data + 2;
-	value->size = (comma ? (size_t)(comma - message->data) : message->size) - 2;
-	if (comma && value->data > comma)
-		return false;
-	message->size -= value->size + 2 + (comma != NULL);
-	message->data += value->size + 2 + (comma != NULL);
+	*message = bytes_from(*message, message->data + 2);
+	*value = bytes_take_until(message, ',');
 	return true;
 }
 

@@ -11,22 +11,11 @@
 #include "core/base/directory.h"
 #include "core/base/file_names.h"
 #include "core/base/finding.h"
+#include "core/base/findings.h"
 #include "core/log/source.h"
 #include "diagnose/check/check_companions.h"
-#include "diagnose/node/disk.h"
 #include "diagnose/node/identity.h"
 #include "repair/merge/copy.h"
-
-static bool keep_first_error(void *context, const struct kmeta_finding *finding)
-{
-	struct kmeta_finding *first = context;
-
-	if (first->code == KMETA_SOUND && kmeta_code_severity(finding->code) == KMETA_ERROR) {
-		*first = *finding;
-		first->file = NULL;
-	}
-	return true;
-}
 
 enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
                               struct kmeta_finding *finding)
@@ -34,7 +23,7 @@ enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const
 	if (finding->code == KMETA_OUT_OF_MEMORY)
 		return KMETA_FAILED;
 	finding->file = file;
-	keep_first_error(&c->facts->damage, finding);
+	findings_keep_first_error(&c->facts->damage, finding);
 	if (m->options.report)
 		m->options.report(m->options.context, finding);
 	return KMETA_OK;
@@ -70,8 +59,8 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 			m->checkpoints[i].end_offset == end && m->checkpoints[i].epoch == epoch;
 	if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
 		finding_set(&first, KMETA_CANNOT_READ, "not a regular file");
-	else if (kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals, why) !=
-	         KMETA_OK)
+	else if (kmeta_verify(&path, 1, &options, findings_keep_first_error, &first, &totals,
+	                      why) != KMETA_OK)
 		first = *why;
 	if (first.code == KMETA_OUT_OF_MEMORY)
 		return finding_memory(why);

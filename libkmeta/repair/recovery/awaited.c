@@ -30,8 +30,7 @@ static const struct partition *find_waiting_partition(const struct kmeta_image *
                                                       const struct replica *end)
 {
 	const struct topic *topic = image_topic_named(state, first->topic);
-	const struct partition *partition =
-		topic ? image_partition(state, topic, first->partition) : NULL;
+	const struct partition *partition = image_partition(state, topic, first->partition);
 	bool has_records = false;
 
 	for (const struct replica *at = first; partition && at < end; at++) {

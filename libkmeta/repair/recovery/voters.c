@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/server_files.h"
 #include "cluster/state/side_text.h"
 #include "cluster/state/walk.h"
 #include "core/base/typed.h"
@@ -40,15 +41,6 @@ bool voters_has_address(const struct kmeta_voter *voter)
 		if (!isalnum((unsigned char)*at) && !strchr(".-_:%", *at))
 			return false;
 	return voter->host[strspn(voter->host, "0.:")] && voter->port;
-}
-
-/* Kafka stores IPv6 addresses without brackets. */
-static struct kmeta_bytes bare_host(struct kmeta_bytes host)
-{
-	const size_t bracket =
-		host.size > 1 && host.data[0] == '[' && host.data[host.size - 1] == ']';
-
-	return (struct kmeta_bytes){ host.data + bracket, host.size - 2 * bracket };
 }
 
 /* ---- the command line ---- */
@@ -89,7 +81,7 @@ static bool split_voter(char *text, struct voter_parts *parts)
 	if (!colon || colon == rest)
 		return false;
 	*colon = '\0';
-	parts->host = bare_host(bytes_of(rest));
+	parts->host = host_without_brackets(bytes_of(rest));
 	parts->port = colon + 1;
 	return parts->host.size && (!scheme || parts->listener.size);
 }
@@ -256,7 +248,8 @@ static bool keep_configured(struct recovery *s, int64_t id, struct kmeta_bytes a
 		return true;
 	voter->port = (uint16_t)port;
 	voter->host =
-		pool_text(&all->texts, bare_host((struct kmeta_bytes){ address.data, colon - 1 }));
+		pool_text(&all->texts,
+	                  host_without_brackets((struct kmeta_bytes){ address.data, colon - 1 }));
 	return voter->host;
 }
 
