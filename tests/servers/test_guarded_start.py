@@ -128,7 +128,7 @@ def test_power_cut_that_leaves_no_replica_whole(release):
     longest = {segment: segment.read_bytes() for segment in c.directory(3).glob('orders-*/*.log')}
     assert 'no controller answers' in c.refusal(3)
     said = c.shell_as_kafka('kmeta recover --voters=1,2,3 --out=new -o sh node-? >new.sh', statuses=(1,)).stderr
-    lost = int(re.search(r'lost: no disk has at least (\d+) acknowledged records', said)[1])
+    lost = int(re.search(r'lost: no given disk has at least (\d+) acknowledged records', said)[1])
     c.shell_as_kafka('STOPPED=yes sh new.sh')
     for node in COMBINED:
         c.guard(node, statuses=(0,))

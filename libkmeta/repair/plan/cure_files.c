@@ -467,9 +467,11 @@ bool cure_lost_segments(struct plan *p, const struct quorum *q, const struct dis
 		buffer_text(&plan_last(p)->text,
 		            "; to accept that, delete the leftover index files");
 	if (folder->gaps.count)
-		buffer_text(&plan_last(p)->text,
-		            ". Unless the topic is compacted, a gap is reported until retention or "
-		            "kafka-delete-records.sh has removed the records before it");
+		buffer_text(
+			&plan_last(p)->text,
+			". If server.properties makes the topic compacted, pass it with --config. "
+			"Otherwise a gap is reported until retention or "
+			"kafka-delete-records.sh has removed the records before it");
 	/* No finding names it then. */
 	if (!q->state)
 		buffer_format(&plan_last(p)->text, ". One such partition is %s",

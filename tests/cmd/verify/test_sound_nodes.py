@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is ordinary around a sound node raises no alarm."""
+import re
 import shutil
 from pathlib import Path
 
@@ -27,6 +28,22 @@ def test_only_an_empty_directory_that_is_named_like_a_log_directory_is_a_lost_vo
     assert ('a volume is empty' in said) == is_volume
 
 
+@pytest.mark.parametrize('command', ['info', 'verify'])
+@pytest.mark.parametrize(('empty', 'is_volume'), [('west', True), ('west/lost+found', True), ('logs', False), ('east/config', False)])
+def test_beside_several_nodes_a_lost_volume_may_have_any_name(command, empty, is_volume):
+    for node, name in (1, 'east'), (2, 'north'):
+        shutil.copytree(TESTDATA / f'situations/healthy-quorum/node-{node}', f'kafka/{name}/data')
+    Path('kafka', empty).mkdir(parents=True)
+    assert ('a volume is empty' in kmeta(command, 'kafka', statuses=(int(is_volume),)).stdout) == is_volume
+
+
+@pytest.mark.parametrize('command', ['info', 'verify'])
+def test_an_empty_directory_beside_the_first_one_of_a_broker_may_be_its_lost_disk(command):
+    shutil.copytree(FIRST_DISK, 'kafka/hdd')
+    Path('kafka/ssd').mkdir()
+    assert kmeta(command, 'kafka', statuses=(1,)).stdout.startswith('at risk')
+
+
 def test_an_empty_directory_that_was_passed_is_a_lost_volume():
     Path('logs').mkdir()
     assert 'a volume is empty' in kmeta(TESTDATA / 'real/kraft-4.3-full/node-1', 'logs', statuses=(1,)).stdout
@@ -37,6 +54,14 @@ def test_the_leftovers_of_a_deleted_topic_need_no_recovery(command):
     done = kmeta(command, '--json', CASES / 'deleted-topic-blocks-the-start', statuses=(0, 1))
     assert not [step for step in summary_in(done).get('steps', []) if step['kind'].startswith('recover')]
     assert 'probably deleted' in done.stdout
+
+
+def test_a_topic_that_two_brokers_have_is_no_leftover():
+    nodes = [shutil.copytree(CASES / 'deleted-topic-blocks-the-start/volume/kafka-log3', name) for name in 'ab']
+    properties = Path('b/meta.properties')
+    properties.write_text(re.sub('directory.id=.*', f'directory.id={"A" * 20}bA', properties.read_text()).replace('node.id=3', 'node.id=2'))
+    said = kmeta(*nodes, statuses=(1,)).stdout
+    assert said.startswith('at risk') and 'probably deleted' not in said
 
 
 @pytest.mark.parametrize('name', ['voters', 'bootstrap.servers'])

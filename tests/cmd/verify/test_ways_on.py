@@ -639,7 +639,7 @@ def recover_from_power_cut(*nodes):
 def test_a_recovery_names_the_records_that_no_disk_has_and_its_leaders_pass(without_sync):
     nodes = 'node-1', 'node-2', 'node-3'
     said = recover_from_power_cut(*nodes)
-    assert re.search(r'lost: no disk has at least 2\d\d acknowledged records of ledger-0, ledger-1, ledger-2:', said)
+    assert re.search(r'lost: no given disk has at least 2\d\d acknowledged records of ledger-0, ledger-1, ledger-2:', said)
     shell('STOPPED=yes sh plan.sh')
     for node in nodes:
         guard(0, node=node)
