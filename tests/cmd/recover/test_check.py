@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A recovery's scripts pass only what they have checked, and their refusals fit the moment. Each test runs in every shell."""
+"""A recovery's scripts pass only what they have checked, and their refusals fit the moment.
+
+Each test runs in every shell, but only in dash in the shortest runs."""
 import os
 import re
 import shutil
@@ -9,13 +11,14 @@ import pytest
 from kit.batches import METADATA
 from kit.cases import WITHOUT_RIGHTS, unpack_case
 from kit.commands import BIN, environment, kmeta, run, shell
+from kit.trials import IS_BRIEF
 
 SCRIPTS = ['new/check.sh'], ['new.sh', 'check'], ['new.sh']
 NOTHING_TO_CHECK = '{}: empty, so there is nothing to check. If this node still has its disk, mount it and check that'
 STARTED = 'If the recovered cluster has already started, do not undo it. '
 
 
-@pytest.fixture(params=['dash', 'bash', 'busybox'])
+@pytest.fixture(params=['dash'] if IS_BRIEF else ['dash', 'bash', 'busybox'])
 def sh(request, own_directory, without_sync):
     """Runs that shell, and BusyBox with its own tools. The person accepts the report's risks, unless a test says otherwise."""
     if not shutil.which(request.param):

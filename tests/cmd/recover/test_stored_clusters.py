@@ -15,7 +15,7 @@ from kit.batches import METADATA, batches, split
 from kit.commands import TESTDATA, kmeta, run
 from kit.hosts import Hosts, NoPlan
 from kit.person import Person
-from kit.trials import lots, told
+from kit.trials import IS_BRIEF, lots, told
 
 
 @cache
@@ -196,8 +196,11 @@ def test_no_start_loses_records_that_a_disk_has(tmp_path, without_sync):
         sources.append(tmp_path / archive.name.removesuffix('.tar.gz'))
         sources[-1].mkdir()
         run('tar', '-xf', archive, '-C', sources[-1])
-    situations = {'saved', 'ordered', 'asked', 'crash', 'in-turn', 'expire_log', 'expire_records', 'delete_first_segment',
-                  'delete_middle_segment', 'lose_watermarks'}
+    situations = {'saved', 'crash', 'in-turn'}
+    # These take dozens of trials to meet.
+    if not IS_BRIEF:
+        situations |= {'ordered', 'asked', 'expire_log', 'expire_records', 'delete_first_segment', 'delete_middle_segment',
+                       'lose_watermarks'}
     for number, lot in lots(100, lambda: set(seen) >= situations):
         cluster = Cluster(lot, sources[number % len(sources)], tmp_path / f'trial-{number}')
         with told(number, cluster.story):
