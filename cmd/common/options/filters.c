@@ -167,9 +167,14 @@ void filters_say_left_out(struct common *c)
 
 bool filters_say_unsure(struct common *c)
 {
+	const struct filter_tally *tally = c->filter->tally;
 	const bool quiet = c->quiet;
 	bool is_unsure;
 
+	/* --grep has searched every line. Most logs have a deleted topic, which only gets the usual note. */
+	if (tally->has_snapshot && !kmeta_filter_needs_topics(c->filter) &&
+	    filter_unjudged(c->filter) == tally->only_id)
+		return false;
 	if (c->inputs_count == 1 &&
 	    nameless_are_others(c->filter, c->inputs->path, c->dialect, nullptr, nullptr))
 		c->filter->tally->only_id = 0;

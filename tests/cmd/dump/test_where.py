@@ -212,7 +212,9 @@ def nameless():
     (['--not-topic=x', '--grep=isr=[2]'], 0), (['--broker=3', '--grep=isr=[1]'], 1), (['--broker=3', '--grep=isr=[2]'], 0)])
 @pytest.mark.usefixtures('nameless')
 def test_a_text_is_unknown_only_if_a_name_could_complete_it(words, unknown):
-    said = kmeta('dump', *words, 'aged', statuses=(2 if unknown else 1,)).stderr
+    """Most logs have a deleted topic, so a search that has no other doubt keeps its status."""
+    is_only_search = all(word.startswith('--grep') for word in words)
+    said = kmeta('dump', *words, 'aged', statuses=(2 if unknown and not is_only_search else 1,)).stderr
     assert re.findall(r'(\d+) records? could not', said) == [str(unknown)] * bool(unknown)
 
 
