@@ -21,6 +21,7 @@ def logs():
 
 @pytest.mark.parametrize('words', [
     'diff -q --since=-1h behind', 'diff --since=6 behind', 'diff behind@-1h behind', 'diff behind@-1h ahead@-1h',
+    'diff behind@8 behind@9', 'diff behind@-1h behind@now', 'diff behind@8 behind@end', 'diff behind@8 ahead@2',
     'diff behind.gz@-1h ahead', 'diff behind@-3h behind@-2h behind@-1h', 'diff ahead@8 behind@8',
     'diff --until=8 behind ahead', 'diff --log ahead@8 behind@8', 'diff ahead@8 behind.gz@8', 'diff -- ahead@8 -@8',
     'image -o hash behind@8', 'image -o hash -- -@8', 'recover -n behind@8', 'recover -n behind@8 also-behind'])
@@ -34,7 +35,7 @@ def test_a_point_that_the_log_does_not_reach_is_refused(words):
     ('diff behind@2 behind@8', 1), ('diff --since=2 --until=-1h behind', 1), ('diff behind@now behind', 0),
     ('diff --since=now behind', 0), ('diff --since=5 behind', 0), ('diff ahead@5 behind@5', 0),
     ('diff ahead behind@-1h', 1), ('diff behind@8 behind@2 behind@3', 1), ('image -o hash behind@5', 0),
-    ('topics behind@8', 0)])
+    ('topics behind@8', 0), ('diff behind@8 behind@2', 1), ('diff -o sh behind@-1h behind@2', 1)])
 def test_a_late_end_is_the_end(words, status):
     assert kmeta(*words.split(), statuses=None).returncode == status
 
