@@ -130,7 +130,7 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
-	} else if (is_open && d->omits_open && !d->stat) {
+	} else if (is_open && d->omits_open && !d->stat && !change_sets_value(change)) {
 		d->open[kind]++;
 	} else if (diff_count(d, kind, kmeta_change_kind(change))) {
 		put_change(d, change);

@@ -21,12 +21,13 @@ def write_logs(*values):
 
 # ---- retention ----
 
-def test_what_is_known_to_differ_is_listed_and_the_rest_counted():
+def test_what_is_known_to_differ_or_was_set_is_listed_and_the_rest_counted():
     write_logs(SHRINK, SETTING, made.topic('new', B))
-    rest = 'not listed: 1 partition, 1 config with unknown values; use --partial to list them'
-    assert kmeta('diff', SINCE, 'aged', statuses=(1,)).stdout.splitlines() == [f'+ topics/new  topicId={made.text_of(B)}', rest]
+    rest = 'not listed: 1 partition with unknown values; use --partial to list them'
+    assert kmeta('diff', SINCE, 'aged', statuses=(1,)).stdout.splitlines() == [
+        f'+ topics/new  topicId={made.text_of(B)}', '~ configs/topic/orders/retention.ms  value (unknown) -> 1', rest]
     said = kmeta('diff', '--json', SINCE, 'aged', statuses=(1,))
-    assert said.stdout.count('\n') == 1 and rest in said.stderr
+    assert said.stdout.count('\n') == 2 and rest in said.stderr
     assert len(kmeta_json('diff', '--partial', SINCE, 'aged', statuses=(1,))) == 3
 
 
