@@ -88,6 +88,9 @@ static bool put_simple_member(sqlite3_context *result, const struct sql_path_fun
 		put_hidden(result, f);
 	else if (*value == '"' && (end = strchr(value + 1, '"')))
 		sqlite3_result_text(result, value + 1, (int)(end - value) - 1, SQLITE_TRANSIENT);
+	else if (f == f->sql->json_paths.at && *value == '[' &&
+	         *(end = value + 1 + strspn(value + 1, "-0123456789,")) == ']')
+		sqlite3_result_text(result, value, (int)(end - value) + 1, SQLITE_TRANSIENT);
 	else if (filter_decimal(value, strcspn(value, ",}"), &number))
 		sqlite3_result_int64(result, number);
 	else
