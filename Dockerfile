@@ -3,7 +3,7 @@
 #   docker run --rm -v /var/lib/kafka/metadata:/log:ro kmeta /log
 #
 # --target=debug has a shell as well, for kubectl debug on the pod of a broker or controller.
-ARG VERSION=2.0.0
+ARG VERSION=3.0.0
 ARG ARCH=x86_64
 
 FROM scratch AS unpacked

@@ -56,14 +56,14 @@ extern "C" {
 #endif
 
 /* The release of these headers, for #if. */
-#define KMETA_VERSION_MAJOR 2
+#define KMETA_VERSION_MAJOR 3
 #define KMETA_VERSION_MINOR 0
 #define KMETA_VERSION_PATCH 0
 #define KMETA_VERSION_NUMBER \
 	(KMETA_VERSION_MAJOR * 10000 + KMETA_VERSION_MINOR * 100 + KMETA_VERSION_PATCH)
 
 /*
- * Returns the release of the library that the program runs with, as "2.0.0". The string is constant
+ * Returns the release of the library that the program runs with, as "3.0.0". The string is constant
  * and never freed. Compare it with the release that the program was built for, which pkg-config
  * prints; libkmeta(3) says which releases are compatible. Any thread may call it.
  */
