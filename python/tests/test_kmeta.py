@@ -259,6 +259,7 @@ def test_records_compare_fields():
 def test_an_empty_answer_does_not_warn(ask):
     with warnings.catch_warnings(action='error'):
         assert list(ask()) == []
+        assert len(list(kmeta.records(node, offset=(0, 0)))) == 1
 
 
 def test_errors_can_pass_between_processes():
