@@ -36,7 +36,7 @@ bool change_is_unsure(const struct kmeta_change *change, const char *ignored);
 /* True if it depends on unknown values whether anything differs but what change_is_minor() allows. */
 bool change_is_open(const struct kmeta_change *change, const char *ignored);
 
-/* True if the later side is a config, quota or feature whose value is known. */
+/* True for a config, quota or feature that both sides have, and of which one knows the value. */
 bool change_sets_value(const struct kmeta_change *change);
 
 /* Further JSON members for the key and the fields of a change. Either may be empty. */

@@ -444,8 +444,10 @@ def check_logs(node, rand, top):
 
 
 def check_listed_changes(got, wanted):
-    """After retention, the changes with unknown values are only counted, and a topic may lack its name."""
-    if b'not listed' not in got.messages:
+    """After retention, a change with unknown values is only counted unless it sets a value. A topic may lack its name."""
+    certain = [x for x in got.objects if x['entity'] not in ('config', 'quota', 'feature') or
+               not any({'unknown': True} in pair for pair in x['fields'].values())]
+    if b'not listed' not in got.messages and certain == got.objects:
         assert ([(x['change'], x['entity'] == 'token' or key_of(x)) for x in got.objects] ==
                 [(x['change'], x['entity'] == 'token' or key_of(x)) for x in wanted])
         return
@@ -453,7 +455,7 @@ def check_listed_changes(got, wanted):
     def identity(change):
         key = {name: value for name, value in change['key'].items() if name != 'topic'}
         return change['change'], change['entity'], change['entity'] == 'token' or str(key)
-    assert set(map(identity, got.objects)) <= set(map(identity, wanted))
+    assert set(map(identity, certain)) <= set(map(identity, wanted))
 
 
 def check_diff(node, rand):
