@@ -49,7 +49,7 @@ void factors_put(struct kmeta_buffer *out, struct factors factors)
 
 static void put_factors_json(struct kmeta_buffer *out, const struct factors *factors)
 {
-	char key[8];
+	char key[sizeof("-2147483648")];
 
 	IN_OBJECT (out, NULL)
 		for (int factor = 0; factor <= FACTORS_COUNTED; factor++)

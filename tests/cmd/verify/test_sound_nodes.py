@@ -29,7 +29,8 @@ def test_only_an_empty_directory_that_is_named_like_a_log_directory_is_a_lost_vo
 
 
 @pytest.mark.parametrize('command', ['info', 'verify'])
-@pytest.mark.parametrize(('empty', 'is_volume'), [('west', True), ('west/lost+found', True), ('logs', False), ('east/config', False)])
+@pytest.mark.parametrize(('empty', 'is_volume'), [
+    ('west', True), ('west/lost+found', True), ('logs', False), ('east/config', False)])
 def test_beside_several_nodes_a_lost_volume_may_have_any_name(command, empty, is_volume):
     for node, name in (1, 'east'), (2, 'north'):
         shutil.copytree(TESTDATA / f'situations/healthy-quorum/node-{node}', f'kafka/{name}/data')
@@ -59,7 +60,8 @@ def test_the_leftovers_of_a_deleted_topic_need_no_recovery(command):
 def test_a_topic_that_two_brokers_have_is_no_leftover():
     nodes = [shutil.copytree(CASES / 'deleted-topic-blocks-the-start/volume/kafka-log3', name) for name in 'ab']
     properties = Path('b/meta.properties')
-    properties.write_text(re.sub('directory.id=.*', f'directory.id={"A" * 20}bA', properties.read_text()).replace('node.id=3', 'node.id=2'))
+    text = properties.read_text().replace('node.id=3', 'node.id=2')
+    properties.write_text(re.sub(r'directory\.id=.*', f'directory.id={"A" * 20}bA', text))
     said = kmeta(*nodes, statuses=(1,)).stdout
     assert said.startswith('at risk') and 'probably deleted' not in said
 

@@ -654,7 +654,7 @@ def test_equally_short_replicas_get_a_recovery_that_ends_the_alarm(without_sync)
     shutil.copy(Path('node-1/ledger-2', SEGMENT), 'node-3/ledger-2')
     steps = summary_in(kmeta('info', '--json', *nodes, statuses=(1,)))['steps']
     assert [step['kind'] for step in steps[:2]] == ['restore-partitions', 'recover']
-    assert 'lost: no disk has' in shell(steps[1]['command'], statuses=(1,)).stderr
+    assert 'lost: no given disk has' in shell(steps[1]['command'], statuses=(1,)).stderr
     shell('STOPPED=yes sh new.sh')
     assert kmeta('info', *nodes, statuses=(0,)).stdout.startswith('clean')
     for node in nodes:
@@ -662,7 +662,7 @@ def test_equally_short_replicas_get_a_recovery_that_ends_the_alarm(without_sync)
 
 
 def test_a_recovery_does_not_answer_for_a_disk_that_it_has_not_read(without_sync):
-    assert 'no disk has' not in recover_from_power_cut('--force', 'node-1', 'node-2')
+    assert 'no given disk has' not in recover_from_power_cut('--force', 'node-1', 'node-2')
     shell('STOPPED=yes ACCEPT_RISKS=yes ACCEPT_UNREAD=3 sh plan.sh node-3')
     guard(1, node='node-3')
 
