@@ -24,6 +24,8 @@ def logs():
     'diff behind@8 behind@9', 'diff behind@-1h behind@now', 'diff behind@8 behind@end', 'diff behind@8 ahead@2',
     'diff behind.gz@-1h ahead', 'diff behind@-3h behind@-2h behind@-1h', 'diff ahead@8 behind@8',
     'diff --until=8 behind ahead', 'diff --log ahead@8 behind@8', 'diff ahead@8 behind.gz@8', 'diff -- ahead@8 -@8',
+    'diff behind.gz@-2h behind.gz@-1h', 'diff behind.gz@-2h behind.gz@now', 'diff behind.gz@8 behind.gz@9',
+    'diff behind@-1h behind@5',
     'image -o hash behind@8', 'image -o hash -- -@8', 'recover -n behind@8', 'recover -n behind@8 also-behind'])
 def test_a_point_that_the_log_does_not_reach_is_refused(words):
     with Path('behind.gz').open('rb') as log:
@@ -35,9 +37,16 @@ def test_a_point_that_the_log_does_not_reach_is_refused(words):
     ('diff behind@2 behind@8', 1), ('diff --since=2 --until=-1h behind', 1), ('diff behind@now behind', 0),
     ('diff --since=now behind', 0), ('diff --since=5 behind', 0), ('diff ahead@5 behind@5', 0),
     ('diff ahead behind@-1h', 1), ('diff behind@8 behind@2 behind@3', 1), ('image -o hash behind@5', 0),
-    ('topics behind@8', 0), ('diff behind@8 behind@2', 1), ('diff -o sh behind@-1h behind@2', 1)])
+    ('topics behind@8', 0), ('diff behind@8 behind@2', 1), ('diff -o sh behind@-1h behind@2', 1),
+    ('diff behind.gz@8 behind.gz@2', 1), ('diff behind@8 behind@end-2s', 1)])
 def test_a_late_end_is_the_end(words, status):
     assert kmeta(*words.split(), statuses=None).returncode == status
+
+
+def test_an_undo_can_go_back_from_a_snapshot_that_is_newer_than_the_log():
+    state = [made.feature('metadata.version', 20), made.topic('newer', bytes([9]) * 16)]
+    made.write_metadata(Path('behind'), f'{8:020}-{1:010}.checkpoint', made.checkpoint([], state, 1))
+    assert '- topics/newer' in kmeta('diff', 'behind@9', 'behind@5', statuses=(1,)).stdout
 
 
 def test_the_refusal_suggests_to_count_from_the_end():
