@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from kit.commands import TESTDATA, kmeta
+from kit.commands import TESTDATA, kmeta, kmeta_json
 from kit.person import summary_in
 
 CASES = TESTDATA / 'cases'
@@ -57,13 +57,16 @@ def test_the_leftovers_of_a_deleted_topic_need_no_recovery(command):
     assert 'probably deleted' in done.stdout
 
 
-def test_a_topic_that_two_brokers_have_is_no_leftover():
+@pytest.mark.parametrize(('other', 'is_leftover'), [('old-0', False), ('old-7', False), (f'old-0.{"0" * 32}-delete', True)])
+def test_a_topic_that_two_brokers_have_is_no_leftover_unless_one_deletes_it(other, is_leftover):
     nodes = [shutil.copytree(CASES / 'deleted-topic-blocks-the-start/volume/kafka-log3', name) for name in 'ab']
     properties = Path('b/meta.properties')
     text = properties.read_text().replace('node.id=3', 'node.id=2')
     properties.write_text(re.sub(r'directory\.id=.*', f'directory.id={"A" * 20}bA', text))
-    said = kmeta(*nodes, statuses=(1,)).stdout
-    assert said.startswith('at risk') and 'probably deleted' not in said
+    Path('b/old-0').rename(Path('b', other))
+    found = kmeta_json('verify', *nodes, statuses=(0, 1, 2))
+    codes = [each['code'] for each in found if each.get('file') == 'a/old-0']
+    assert codes == ['leftover-partition' if is_leftover else 'stray-partition']
 
 
 @pytest.mark.parametrize('name', ['voters', 'bootstrap.servers'])
