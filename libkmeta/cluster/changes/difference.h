@@ -48,9 +48,6 @@ struct change_extras {
 void change_put_json(struct kmeta_buffer *out, const struct kmeta_change *change,
                      const char *ignored, unsigned flags, struct change_extras extras);
 
-/* True for the name of a *.throttled.replicas config. */
-bool config_lists_throttled(struct kmeta_bytes name);
-
 /* True if the filter wants the entity before or after the change. */
 bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter,
                       struct topic_names names);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary_fields.c: describes the changed fields of an entity in a few words. */
 #include "cluster/changes/summary_parts.h"
+#include "cluster/state/settings.h"
 #include "core/base/levels.h"
 #include "core/print/entity.h"
 #include "core/print/forms.h"

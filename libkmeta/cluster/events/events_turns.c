@@ -249,7 +249,7 @@ void turns_scan(struct turns *t, const struct kmeta_image *image, int64_t time)
 		if (item->kind == KMETA_BROKER && decode_known(t, item, &fields))
 			scan_broker_service(t, image, &fields, time);
 		else if (item->kind == KMETA_CONFIG && !item->unknown &&
-		         config_is_throttle(bytes_at(item->key, item->key_size)) &&
+		         config_is_throttle(item_setting(item).name) &&
 		         decode_known(t, item, &fields) && fields_bytes(&fields, "value").size)
 			turns_note_config(t, &fields, time);
 	}

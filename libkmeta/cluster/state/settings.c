@@ -175,3 +175,15 @@ bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic)
 	       bytes_are(image_setting(image, RESOURCE_TOPIC, topic, MOST_LAG_SETTING),
 	                 ENDLESS_LAG);
 }
+
+bool config_lists_throttled(struct kmeta_bytes name)
+{
+	return bytes_are(name, "leader." THROTTLED "replicas") ||
+	       bytes_are(name, "follower." THROTTLED "replicas");
+}
+
+bool config_is_throttle(struct kmeta_bytes name)
+{
+	return config_lists_throttled(name) || bytes_are(name, "leader." THROTTLED "rate") ||
+	       bytes_are(name, "follower." THROTTLED "rate");
+}

@@ -112,9 +112,8 @@ const struct item *image_config(const struct kmeta_image *image, int64_t type,
 /* Part of the names of the four configs with which a reassignment is throttled. */
 #define THROTTLED "replication.throttled."
 
-static inline bool config_is_throttle(struct kmeta_bytes name)
-{
-	return bytes_find(name, THROTTLED);
-}
+/* True for one of those four, and for the two of them that list replicas. */
+bool config_is_throttle(struct kmeta_bytes name);
+bool config_lists_throttled(struct kmeta_bytes name);
 
 #endif

@@ -146,3 +146,13 @@ def test_a_report_has_the_problems_of_the_next_start(node):
 def test_a_report_of_a_pipe_finds_an_unclean_election():
     log = (SNAPSHOT / METADATA / f'{0:020}.log').read_bytes()
     assert b'(unclean-election)' in kmeta('report', '--summary', '-', input=log, text=False).stdout
+
+
+@pytest.mark.parametrize(('name', 'is_throttle'), [
+    ('leader.replication.throttled.rate', True), ('follower.replication.throttled.rate', True),
+    ('plugin.replication.throttled.rate', False), ('leader.replication.throttled.rate.note', False)])
+def test_only_the_throttles_of_kafka_are_left_over(name, is_throttle):
+    records = [made.feature('metadata.version', 20), made.broker(1, False), made.config(4, '1', name, '1000')]
+    made.write_node(Path('node'), 1)
+    made.write_metadata(Path('node'), f'{0:020}.log', batch(records))
+    assert ('throttle-left' in codes('node')) == is_throttle
