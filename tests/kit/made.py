@@ -29,12 +29,13 @@ def feature(name, level):
     return b'\x01\x0c\x00' + compact(name.encode()) + struct.pack('>h', level) + b'\x00'
 
 
-def broker(node, is_fenced, directory=None, *others, incarnation=7, epoch=0):
+def broker(node, is_fenced, directory=None, *others, incarnation=7, epoch=0, rack=None):
     endpoint = compact(b'PLAINTEXT') + compact(b'host-%d' % node) + struct.pack('>Hh', 9092, 0) + b'\x00'
     directories = array([directory or b'', *others])
     head, tags = (b'\x03', bytes([1, 0, len(directories)]) + directories) if directory else (b'\x01', b'\x00')
     return (b'\x01\x00' + head + struct.pack('>i', node) + bytes(bool(directory)) +
-            struct.pack('>QQq', incarnation, node, epoch) + array([endpoint]) + array([]) + bytes([0, is_fenced, 0]) + tags)
+            struct.pack('>QQq', incarnation, node, epoch) + array([endpoint]) + array([]) +
+            (b'\x00' if rack is None else compact(rack.encode())) + bytes([is_fenced, 0]) + tags)
 
 
 def topic(name, uuid):

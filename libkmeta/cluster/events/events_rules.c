@@ -45,7 +45,8 @@ static bool is_same_field(const struct event_record *r, const char *name)
 	const struct kmeta_field *was = kmeta_fields_find(r->known, name),
 				 *is = kmeta_fields_find(r->fields, name);
 
-	return was && is && bytes_equal(was->value.bytes, is->value.bytes);
+	return was && is && !((was->flags ^ is->flags) & KMETA_VALUE_NULL) &&
+	       bytes_equal(was->value.bytes, is->value.bytes);
 }
 
 static bool is_registered(const struct event_record *r)

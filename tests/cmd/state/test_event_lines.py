@@ -149,3 +149,9 @@ def test_a_change_of_voters_names_those_that_left_or_joined():
     assert [each['detail'] for each in kmeta_json('report', 'node')[:-1]] == [
         'voters=[9,7,1]', 'voter 7 left; voters=[9,1]', 'voter 5 joined; voters=[9,1,5]',
         'voters 1 and 9 left; voter 3 joined; voters=[5,3]']
+
+
+def test_an_empty_rack_differs_from_none():
+    write_logs(made.broker(1, True, incarnation=8, rack=''), made.broker(2, True, incarnation=8))
+    events = kmeta_json('report', f'--since={START}', 'whole')[:-1]
+    assert ['changed: rack' in each['detail'] for each in events if each['event'] == 'broker-restarted'] == [True, False]
