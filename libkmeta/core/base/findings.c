@@ -152,6 +152,22 @@ void findings_release(struct findings *f)
 	*f = (struct findings){ 0 };
 }
 
+const struct kmeta_finding *first_with_code(const struct findings *findings, enum kmeta_code code)
+{
+	FOR_EACH_IN (const struct kmeta_finding, f, findings)
+		if (f->code == code)
+			return f;
+	return nullptr;
+}
+
+const struct kmeta_finding *first_error(const struct findings *findings)
+{
+	FOR_EACH_IN (const struct kmeta_finding, f, findings)
+		if (kmeta_code_severity(f->code) == KMETA_ERROR)
+			return f;
+	return nullptr;
+}
+
 bool findings_keep_first_error(void *context, const struct kmeta_finding *finding)
 {
 	struct kmeta_finding *first = context;

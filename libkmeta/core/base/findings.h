@@ -33,6 +33,10 @@ void findings_select(struct findings *f,
                      bool (*keep)(void *context, const struct kmeta_finding *finding),
                      void *context);
 
+/* Return the first finding with a code, or the first error. NULL: there is none. */
+const struct kmeta_finding *first_with_code(const struct findings *findings, enum kmeta_code code);
+const struct kmeta_finding *first_error(const struct findings *findings);
+
 /* A callback that copies the first error, without its file, to a finding whose code is KMETA_SOUND. */
 bool findings_keep_first_error(void *context, const struct kmeta_finding *finding);
 
