@@ -458,6 +458,13 @@ def check_listed_changes(got, wanted):
     assert set(map(identity, certain)) <= set(map(identity, wanted))
 
 
+def check_known_values(changes, states):
+    """A config that is unknown on one side has its true value on the other."""
+    for change in (x for x in changes if x['entity'] == 'config'):
+        for value, state in zip(change['fields']['value'], states, strict=True):
+            assert value in ({'unknown': True}, '[hidden]', state.get(key_of(change), {}).get('value'))
+
+
 def check_diff(node, rand):
     points = Points(node, rand)
     a, b, c = points.draw(), points.draw(), points.draw()
@@ -491,6 +498,7 @@ def check_diff(node, rand):
     if got.status < 2 or not points.may_be_unknown(node, a, b):
         if not by_name and not node.has('contradicting snapshot') and not (points.first and '--partial' in ways):
             check_listed_changes(got, wanted)
+            check_known_values(got.objects, (before, after))
         # A topic that never occurs, or its partition count, gives status 1.
         assert got.status == int(bool(got.objects)) or (not got.objects and 'topic' in ''.join(filters))
     if not is_range:
