@@ -37,6 +37,9 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 		dump_enter_names(d, &batch);
 		d->in.tail_last =
 			batch.last_offset > d->in.tail_last ? batch.last_offset : d->in.tail_last;
+		/* A last offset that has overflowed bounds nothing. */
+		if (batch.last_offset < batch.base_offset)
+			d->in.tail_last = INT64_MAX;
 		dump_records(d, &whole);
 		if (status == KMETA_OK)
 			dump_no_ops_after(d, backwards, &batch);

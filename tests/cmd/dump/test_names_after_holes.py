@@ -202,7 +202,7 @@ def test_no_ops_with_names_are_printed_as_if_one_by_one():
 
 @pytest.mark.parametrize(('fault', 'tails'), [
     ('bitflip-base-offset', [100, 105, 157, 170]), ('offset-backwards', [2, 3]), ('offset-duplicate', [2]),
-    ('offset-negative', [2, 8]), ('offset-delta-not-increasing', [2])])
+    ('offset-negative', [2, 8]), ('offset-delta-not-increasing', [2]), ('offset-overflow', [1, 2])])
 def test_a_tail_is_the_end_of_the_whole_even_if_offsets_go_back(fault, tails):
     def records(*words):
         return kmeta_json('dump', '--salvage', *words, TESTDATA / 'faults' / fault, statuses=(0, 2))
@@ -210,3 +210,10 @@ def test_a_tail_is_the_end_of_the_whole_even_if_offsets_go_back(fault, tails):
     whole = [(each['offset'], each['timestamp']) for each in records()]
     for tail in tails:
         assert [(each['offset'], each['timestamp']) for each in records(f'--tail={tail}')] == whole[-tail:] != []
+
+
+def test_a_tail_has_only_its_own_batch_headers_if_the_last_batch_ends_before_it_begins():
+    sound = b''.join(batch([made.NO_OP], offset=offset) for offset in range(9))
+    Path('odd.log').write_bytes(sound + batch([made.NO_OP], offset=9, last_delta=-5))
+    said = kmeta('dump', '--tail=1', '-o', 'kafka', 'odd.log', statuses=(0, 2)).stdout
+    assert [line.split()[1] for line in said.splitlines() if line.startswith('baseOffset')] == ['9']
