@@ -56,3 +56,4 @@ def test_the_first_tasks_of_a_manual_give_an_answer(manual):
                        env=os.environ | {'PATH': f'{BIN}:{os.environ["PATH"]}', 'TZ': 'UTC'})
             is_equal = task.startswith('kmeta diff') and not done.returncode
             assert done.stdout or is_equal or re.search(r'>|--out=| -q ', task), (task, done.stderr)
+            assert not re.search('no rows|0 of 0 rows', done.stdout), task
