@@ -67,6 +67,9 @@ def test_a_topic_that_two_brokers_have_is_no_leftover_unless_one_deletes_it(othe
     found = kmeta_json('verify', *nodes, statuses=(0, 1, 2))
     codes = [each['code'] for each in found if each.get('file') == 'a/old-0']
     assert codes == ['leftover-partition' if is_leftover else 'stray-partition']
+    if not is_leftover:
+        said = kmeta(*nodes, statuses=(1,)).stdout
+        assert said.startswith('at risk') and 'probably deleted' not in said
 
 
 @pytest.mark.parametrize('name', ['voters', 'bootstrap.servers'])
