@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "fetch.h"
+#include "live/net/quorum.h"
 
 static const char about_name[] = "fetch.json";
 
@@ -49,28 +50,26 @@ enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 
 /* ---- writing ---- */
 
-#define PUT(...) kmeta_buffer_format(out, __VA_ARGS__)
-
 static void put_about_text(struct kmeta_buffer *out, const char *key, const char *text)
 {
-	PUT(",\n  \"%s\": ", key);
+	kmeta_buffer_format(out, ",\n  \"%s\": ", key);
 	if (*text)
 		kmeta_string_json(out, text);
 	else
-		PUT("null");
+		kmeta_buffer_format(out, "null");
 }
 
 static void put_about_number(struct kmeta_buffer *out, const char *key, int64_t number)
 {
 	if (number >= 0)
-		PUT(",\n  \"%s\": %lld", key, (long long)number);
+		kmeta_buffer_format(out, ",\n  \"%s\": %lld", key, (long long)number);
 	else
-		PUT(",\n  \"%s\": null", key);
+		kmeta_buffer_format(out, ",\n  \"%s\": null", key);
 }
 
 static void put_about_time(struct kmeta_buffer *out, const char *key, int64_t time)
 {
-	PUT(",\n  \"%s\": \"%s\"", key, form_time(time, KMETA_SHOW_UTC).at);
+	kmeta_buffer_format(out, ",\n  \"%s\": \"%s\"", key, form_time(time, KMETA_SHOW_UTC).at);
 }
 
 /* Gaps before the beginning of the copy no longer matter. */
@@ -78,15 +77,15 @@ static void put_about_gaps(struct kmeta_buffer *out, const struct fetch *f)
 {
 	const char *between = "";
 
-	PUT(",\n  \"gaps\": [");
+	kmeta_buffer_format(out, ",\n  \"gaps\": [");
 	for (size_t i = 0; i < f->gaps.count; i++) {
 		if (f->gaps.at[i].last < copy_start(&f->copy))
 			continue;
-		PUT("%s{\"firstOffset\": %lld, \"lastOffset\": %lld}", between,
-		    (long long)f->gaps.at[i].first, (long long)f->gaps.at[i].last);
+		kmeta_buffer_format(out, "%s{\"firstOffset\": %lld, \"lastOffset\": %lld}", between,
+		                    (long long)f->gaps.at[i].first, (long long)f->gaps.at[i].last);
 		between = ", ";
 	}
-	PUT("]");
+	kmeta_buffer_format(out, "]");
 }
 
 static void put_about(struct kmeta_buffer *out, const struct fetch *f)
@@ -94,15 +93,15 @@ static void put_about(struct kmeta_buffer *out, const struct fetch *f)
 	const struct kmeta_quorum_info about = kmeta_quorum_about(f->quorum);
 	const char *address;
 
-	PUT("{\n  \"version\": 1");
+	kmeta_buffer_format(out, "{\n  \"version\": 1");
 	put_about_text(out, "clusterId", f->cluster);
-	PUT(",\n  \"controllers\": [");
+	kmeta_buffer_format(out, ",\n  \"controllers\": [");
 	for (size_t i = 0; (address = kmeta_quorum_address(f->quorum, i)); i++) {
-		PUT("%s", i ? ", " : "");
+		kmeta_buffer_format(out, "%s", i ? ", " : "");
 		kmeta_string_json(out, address);
 	}
-	PUT("]");
-	put_about_number(out, "leader", about.leader);
+	kmeta_buffer_format(out, "]");
+	put_about_number(out, "leader", quorum_confirmed_leader(f->quorum));
 	put_about_text(out, "leaderAddress", about.leader_address);
 	put_about_number(out, "leaderEpoch", about.epoch);
 	put_about_number(out, "highWatermark", about.high_watermark);
@@ -112,7 +111,7 @@ static void put_about(struct kmeta_buffer *out, const struct fetch *f)
 	put_about_gaps(out, f);
 	put_about_time(out, "began", f->began);
 	put_about_time(out, "written", clock_now());
-	PUT("\n}\n");
+	kmeta_buffer_format(out, "\n}\n");
 }
 
 static enum kmeta_status fill_about(void *context, struct copy_part *part,

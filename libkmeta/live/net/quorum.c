@@ -129,6 +129,7 @@ static enum kmeta_status prepare_quorum(struct quorum *q, const char *addresses,
 		q->options.timeout = DEFAULT_TIMEOUT;
 	q->limits = (struct call_limits){ q->options.timeout, q->options.stop };
 	q->known = (struct kmeta_quorum){ .leader = -1, .leader_epoch = -1, .kraft_version = -1 };
+	q->served = q->known;
 	q->high_watermark = q->log_start = -1;
 	if (!copy_option(&q->properties, &q->options.properties) ||
 	    !copy_option(&q->cluster_given, &q->options.cluster_id))
@@ -598,6 +599,7 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 	}
 	switch (error) {
 	case SERVER_OK:
+		q->served = q->known;
 		return OUTCOME_DONE;
 	case SERVER_FENCED_EPOCH:
 	case SERVER_UNKNOWN_EPOCH:

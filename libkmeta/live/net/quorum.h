@@ -27,6 +27,9 @@ struct quorum {
 	struct endpoint *at;
 	unsigned connections; /* their number so far */
 
+	/* The last leader that answered. In a search, "known" can get a leader before its epoch. */
+	struct kmeta_quorum served;
+
 	/* The search for a leader. */
 	bool ever_led;         /* a leader has answered */
 	bool ever_connected;   /* to a Kafka server */
@@ -105,6 +108,14 @@ enum outcome quorum_ask_follower(struct quorum *q, struct kmeta_finding *why);
 static inline const struct endpoints *quorum_endpoints(const struct kmeta_quorum *quorum)
 {
 	return &((const struct quorum *)quorum)->endpoints;
+}
+
+/* The node that has answered as the leader of the highest known epoch. -1: none has. */
+static inline int32_t quorum_confirmed_leader(const struct kmeta_quorum *quorum)
+{
+	const struct quorum *q = (const struct quorum *)quorum;
+
+	return q->served.leader_epoch == q->known.leader_epoch ? q->served.leader : -1;
 }
 
 static inline bool quorum_has_met_leader(const struct kmeta_quorum *quorum)
