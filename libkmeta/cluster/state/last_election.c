@@ -9,6 +9,7 @@
 #include "cluster/state/rules.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
+#include "core/log/gaps.h"
 
 /* A corrupt or denied file, or a bad disk, only leaves the election unknown. */
 static enum kmeta_status fail_for_system(enum kmeta_status status, const struct kmeta_finding *met,
@@ -92,6 +93,14 @@ static enum kmeta_status read_quorum_state(struct kmeta_image *image, const char
 	return fail_for_system(status, &met, why);
 }
 
+/* A fetched copy has no quorum-state, and its own note does not list the voters. */
+static void read_backup_note(struct kmeta_image *image, const char *directory, int32_t epoch)
+{
+	image->quorum.leader = gaps_leader_of_backup(directory, epoch);
+	if (image->quorum.leader >= 0)
+		image->quorum.leader_epoch = epoch;
+}
+
 static enum kmeta_status recall_in_directory(struct kmeta_image *image, const char *path,
                                              int32_t epoch, struct kmeta_finding *why)
 {
@@ -107,6 +116,8 @@ static enum kmeta_status recall_in_directory(struct kmeta_image *image, const ch
 			status = recall_in_segment(image, dir.segments.at[i].path, epoch, why);
 	if (status != KMETA_FAILED && image->quorum.leader < 0)
 		status = read_quorum_state(image, dir.path, epoch, why);
+	if (status != KMETA_FAILED && image->quorum.leader < 0)
+		read_backup_note(image, dir.path, epoch);
 	logdir_release(&dir);
 	return status;
 }

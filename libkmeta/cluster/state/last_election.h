@@ -8,8 +8,8 @@
 
 /*
  * Gives a state that has replayed no election the one of its epoch: from the log, or else from a
- * quorum-state with the same epoch. Otherwise it stays unknown. "path" may be NULL, and "splice" is
- * read instead of it unless that is NULL. FAILED: out of memory.
+ * quorum-state or fetch.json with the same epoch. Otherwise it stays unknown. "path" may be NULL, and
+ * "splice" is read instead of it unless that is NULL. FAILED: out of memory.
  */
 KMETA_CHECKED enum kmeta_status last_election_recall(struct kmeta_image *image, const char *path,
                                                      const struct splice *splice,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* gaps.c: reads the gaps that kmeta-fetch has recorded in the fetch.json of a copy. */
+/* gaps.c: reads the gaps and the leader that kmeta-fetch has recorded in fetch.json. */
 #include "core/log/gaps.h"
 
 #include <limits.h>
@@ -55,6 +55,18 @@ bool gaps_is_backup(const char *directory)
 
 	json_decref(about);
 	return is_backup;
+}
+
+int32_t gaps_leader_of_backup(const char *directory, int32_t epoch)
+{
+	json_t *about = load_about(directory);
+	json_int_t leader = -1, its_epoch = -1;
+	const bool is_known =
+		!json_unpack(about, "{s:I,s:I}", "leader", &leader, "leaderEpoch", &its_epoch) &&
+		its_epoch == epoch && leader >= 0 && leader <= INT32_MAX;
+
+	json_decref(about);
+	return is_known ? (int32_t)leader : -1;
 }
 
 bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* gaps.h: reads the gaps that kmeta-fetch has recorded in the fetch.json of a copy. */
+/* gaps.h: reads the gaps and the leader that kmeta-fetch has recorded in fetch.json. */
 #ifndef KMETA_LOG_GAPS_H
 #define KMETA_LOG_GAPS_H
 
@@ -19,6 +19,9 @@ KMETA_CHECKED bool gaps_read(struct gaps *gaps, const char *directory);
 
 /* True if kmeta-fetch has made the metadata directory, which then has only committed records. */
 bool gaps_is_backup(const char *directory);
+
+/* The leader of this epoch, if the copy was last fetched from it. Otherwise -1. */
+int32_t gaps_leader_of_backup(const char *directory, int32_t epoch);
 
 /* Adds a gap after all others, in place of one that begins at the same offset. False: out of memory. */
 KMETA_CHECKED bool gaps_add(struct gaps *gaps, struct kmeta_range offsets);

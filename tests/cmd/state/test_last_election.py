@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A state has the active controller and the static voters of its own epoch, which no snapshot has."""
+import json
 from pathlib import Path
 
 import pytest
@@ -61,6 +62,14 @@ def test_quorum_state_of_the_same_epoch_replaces_a_lost_election(is_corrupt):
     made.write_quorum_state(NODE, 2, 3, [1, 2, 3])
     assert election() == (3, [1, 2, 3])
     assert not kmeta_json('info', NODE, statuses=(0, 1))[0].get('electedBy')
+
+
+@pytest.mark.parametrize(('leader', 'epoch', 'expected'), [(3, 2, 3), (0, 2, 0), (3, 3, -1), (None, 2, -1), (3, None, -1),
+                                                           ('3', 2, -1), (-2, 2, -1), (2**32 + 3, 2, -1), (3, 2**32 + 2, -1)])
+def test_fetched_copy_has_the_leader_that_served_its_epoch(leader, epoch, expected):
+    write(log({0: 1, 10: 3}), (20,))
+    (NODE / 'fetch.json').write_text(json.dumps({'version': 1, 'leader': leader, 'leaderEpoch': epoch}))
+    assert election() == (expected, [])
 
 
 def test_past_point_does_not_get_the_leader_of_today():
