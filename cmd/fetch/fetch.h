@@ -4,7 +4,7 @@
 #define FETCH_H
 
 #include "../common.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 #include "core/log/logdir.h"
 #include "live/backup/disk.h"
 

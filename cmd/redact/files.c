@@ -14,7 +14,7 @@
 #include "core/base/buffer.h"
 #include "core/base/file_names.h"
 #include "core/base/path.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 #include "core/log/source.h"
 #include "core/print/json_writer.h"
 #include "diagnose/node/identity.h"

@@ -9,7 +9,7 @@
 #include "cluster/state/rules.h"
 #include "core/base/finding.h"
 #include "core/base/path.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 
 /* A corrupt or denied file, or a bad disk, only leaves the election unknown. */
 static enum kmeta_status fail_for_system(enum kmeta_status status, const struct kmeta_finding *met,
@@ -96,9 +96,12 @@ static enum kmeta_status read_quorum_state(struct kmeta_image *image, const char
 /* A fetched copy has no quorum-state, and its own note does not list the voters. */
 static void read_backup_note(struct kmeta_image *image, const char *directory, int32_t epoch)
 {
-	image->quorum.leader = gaps_leader_of_backup(directory, epoch);
-	if (image->quorum.leader >= 0)
+	const struct fetch_note note = fetch_note_read(directory);
+
+	if (note.leader >= 0 && note.epoch >= 0 && note.epoch == epoch) {
+		image->quorum.leader = note.leader;
 		image->quorum.leader_epoch = epoch;
+	}
 }
 
 static enum kmeta_status recall_in_directory(struct kmeta_image *image, const char *path,

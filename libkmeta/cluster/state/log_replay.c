@@ -6,7 +6,7 @@
 #include "cluster/state/loader.h"
 #include "cluster/state/partial.h"
 #include "core/base/path.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 #include "core/log/log_walk.h"
 #include "core/log/source.h"
 

@@ -6,7 +6,7 @@
 
 #include "core/base/finding.h"
 #include "core/log/belief.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 #include "core/log/spool.h"
 
 void sequence_begin(struct sequence *s, struct file_window asked)

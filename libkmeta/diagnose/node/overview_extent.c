@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "core/base/buffer.h"
-#include "core/log/gaps.h"
+#include "core/log/fetch_note.h"
 #include "core/log/source.h"
 #include "core/log/truncation.h"
 #include "core/record/batch.h"

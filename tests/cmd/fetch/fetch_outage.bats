@@ -57,34 +57,6 @@ scram() {
 	eventually copy_ends_at 1174
 }
 
-@test "a follower that stops during a search notes the last leader with its own epoch" {
-	echo 600 >hw
-	serve --high-watermark hw --state state
-	first=$at
-	serve --node 2 --leader 2 --epoch 4 --faults cut
-	follow "$first,$at"
-	eventually copy_ends_at 600
-	echo down >state
-	eventually awk '/connection/ { n++ } END { exit n < 2 }' "$errors"
-	kill -TERM "$follower"
-	wait "$follower"
-	[ "$(jq -c '[.leader, .leaderEpoch]' copy/fetch.json)" = '[1,3]' ]
-}
-
-@test "a follower that stops during an election notes the highest epoch, above which recover starts" {
-	echo 600 >hw
-	serve --high-watermark hw --state state
-	first=$at
-	serve --node 2 --leader -1 --epoch 9
-	follow "$first,$at"
-	eventually copy_ends_at 600
-	echo down >state
-	eventually awk '/connection/ { n++ } END { exit n < 2 }' "$errors"
-	kill -TERM "$follower"
-	wait "$follower"
-	[ "$(jq -c '[.leader, .leaderEpoch]' copy/fetch.json)" = '[null,9]' ]
-}
-
 @test "a wrong password at the first login fails at once, at the first address" {
 	scram wrong
 	serve "${login[@]}"

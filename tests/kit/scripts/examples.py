@@ -226,11 +226,11 @@ def check(page, controller):
 
 
 @contextlib.contextmanager
-def fake_controller():
+def fake_controller(*options, stderr=subprocess.DEVNULL):
     """Yields its address."""
     log = TESTDATA / 'real/kraft-4.3-full/node-1/__cluster_metadata-0'
-    with subprocess.Popen([sys.executable, HERE / 'fake_controller.py', log], stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL, text=True, env=os.environ | {'PYTHONPATH': str(HERE.parents[1])}) as server:
+    with subprocess.Popen([sys.executable, HERE / 'fake_controller.py', *options, log], stdout=subprocess.PIPE,
+                          stderr=stderr, text=True, env=os.environ | {'PYTHONPATH': str(HERE.parents[1])}) as server:
         try:
             yield f'localhost:{server.stdout.readline().strip()}'
         finally:

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* gaps.c: reads the gaps and the leader that kmeta-fetch has recorded in fetch.json. */
-#include "core/log/gaps.h"
+/* fetch_note.c: reads fetch.json, where kmeta-fetch notes the origin and the gaps of a copy. */
+#include "core/log/fetch_note.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -30,6 +30,38 @@ static json_t *load_about(const char *directory)
 	return about;
 }
 
+/* -1: it is missing, or no ID or epoch. */
+static int32_t number_in(const json_t *about, const char *key)
+{
+	const json_t *member = json_object_get(about, key);
+	const json_int_t number = json_is_integer(member) ? json_integer_value(member) : -1;
+
+	return number >= 0 && number <= INT32_MAX ? (int32_t)number : -1;
+}
+
+/* Releases "about", which may be NULL. */
+static struct fetch_note note_from(json_t *about)
+{
+	const char *cluster = json_string_value(json_object_get(about, "clusterId"));
+	struct fetch_note note = { .exists = about != NULL,
+		                   .epoch = number_in(about, "leaderEpoch"),
+		                   .leader = number_in(about, "leader") };
+
+	snprintf(note.cluster_id, sizeof(note.cluster_id), "%s", cluster ? cluster : "");
+	json_decref(about);
+	return note;
+}
+
+struct fetch_note fetch_note_read(const char *directory)
+{
+	return note_from(load_about(directory));
+}
+
+struct fetch_note fetch_note_parse(const char *text, size_t size)
+{
+	return note_from(json_loadb(text, size, 0, NULL));
+}
+
 bool gaps_read(struct gaps *gaps, const char *directory)
 {
 	json_t *about = load_about(directory);
@@ -46,27 +78,6 @@ bool gaps_read(struct gaps *gaps, const char *directory)
 	}
 	json_decref(about);
 	return has_room;
-}
-
-bool gaps_is_backup(const char *directory)
-{
-	json_t *about = load_about(directory);
-	const bool is_backup = about != NULL;
-
-	json_decref(about);
-	return is_backup;
-}
-
-int32_t gaps_leader_of_backup(const char *directory, int32_t epoch)
-{
-	json_t *about = load_about(directory);
-	json_int_t leader = -1, its_epoch = -1;
-	const bool is_known =
-		!json_unpack(about, "{s:I,s:I}", "leader", &leader, "leaderEpoch", &its_epoch) &&
-		its_epoch == epoch && leader >= 0 && leader <= INT32_MAX;
-
-	json_decref(about);
-	return is_known ? (int32_t)leader : -1;
 }
 
 bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)

@@ -1,9 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* gaps.h: reads the gaps and the leader that kmeta-fetch has recorded in fetch.json. */
-#ifndef KMETA_LOG_GAPS_H
-#define KMETA_LOG_GAPS_H
+/* fetch_note.h: reads fetch.json, where kmeta-fetch notes the origin and the gaps of a copy. */
+#ifndef KMETA_LOG_FETCH_NOTE_H
+#define KMETA_LOG_FETCH_NOTE_H
 
 #include "kmeta/log.h"
+
+/* The quorum that a copy was last fetched from. */
+struct fetch_note {
+	bool exists;          /* kmeta-fetch has made the copy, which has only committed records */
+	char cluster_id[128]; /* empty: unknown */
+	int32_t epoch;        /* -1: unknown */
+	int32_t leader;       /* of that epoch; -1: unknown, as during an election */
+};
+
+/* Reads the note of the copy that has this metadata directory. */
+struct fetch_note fetch_note_read(const char *directory);
+
+/* Takes the note from the text of a fetch.json. */
+struct fetch_note fetch_note_parse(const char *text, size_t size);
 
 /* Records that the quorum had deleted before they were fetched. Free "at". */
 struct gaps {
@@ -16,12 +30,6 @@ struct gaps {
  * be understood has none. False: out of memory.
  */
 KMETA_CHECKED bool gaps_read(struct gaps *gaps, const char *directory);
-
-/* True if kmeta-fetch has made the metadata directory, which then has only committed records. */
-bool gaps_is_backup(const char *directory);
-
-/* The leader of this epoch, if the copy was last fetched from it. Otherwise -1. */
-int32_t gaps_leader_of_backup(const char *directory, int32_t epoch);
 
 /* Adds a gap after all others, in place of one that begins at the same offset. False: out of memory. */
 KMETA_CHECKED bool gaps_add(struct gaps *gaps, struct kmeta_range offsets);
