@@ -43,6 +43,11 @@ def test_a_late_end_is_the_end(words, status):
     assert kmeta(*words.split(), statuses=None).returncode == status
 
 
+@pytest.mark.parametrize('points', [('behind@8', 'behind@9'), ('behind@-2h', 'behind@-1h')])
+def test_a_refused_diff_does_not_say_that_it_uses_the_end(points):
+    assert 'using the end' not in kmeta('diff', *points, statuses=(2,)).stderr
+
+
 def test_an_undo_can_go_back_from_a_snapshot_that_is_newer_than_the_log():
     state = [made.feature('metadata.version', 20), made.topic('newer', bytes([9]) * 16)]
     made.write_metadata(Path('behind'), f'{8:020}-{1:010}.checkpoint', made.checkpoint([], state, 1))
