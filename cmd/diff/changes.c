@@ -98,6 +98,12 @@ static bool is_sure_change(const struct diff *d, const struct kmeta_change *chan
 	                    !change_is_unsure(change, d->ignored));
 }
 
+/* In one log, only a write makes a value known. Of two logs, one may just reach further back. */
+static bool is_known_write(const struct diff *d, const struct kmeta_change *change)
+{
+	return change_sets_value(change) && diff_one_log(d);
+}
+
 static bool see_change(void *context, const struct kmeta_change *change)
 {
 	struct comparison *comparison = context;
@@ -130,7 +136,7 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
-	} else if (is_open && d->omits_open && !d->stat && !change_sets_value(change)) {
+	} else if (is_open && d->omits_open && !d->stat && !is_known_write(d, change)) {
 		d->open[kind]++;
 	} else if (diff_count(d, kind, kmeta_change_kind(change))) {
 		put_change(d, change);

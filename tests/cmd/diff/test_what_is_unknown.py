@@ -41,6 +41,12 @@ def test_the_status_is_1_only_if_a_selected_change_is_certain(values, options, s
     kmeta('diff', form, *options, SINCE, 'aged', statuses=(status,))
 
 
+def test_a_value_that_only_the_longer_of_two_logs_knows_is_not_listed_as_set():
+    aging.write_logs({**dict(enumerate(FIRST)), 50: SETTING, 150: SETTING}, START, 200, 210)
+    done = kmeta('diff', 'whole@120', 'aged@120', statuses=(2,))
+    assert 'retention.ms' not in done.stdout and 'not listed: 1 config with unknown values' in done.stdout
+
+
 def test_values_that_two_backups_both_lack_may_differ():
     """Between the backups the replicas change, which neither of them still shows."""
     values = {**dict(enumerate(FIRST)), 150: made.partition_change(A, 0, replicas=[2, 1]),
